@@ -18,15 +18,15 @@ const usage = `Usage: node esbuild.mjs [options]
   --production     minified, without source maps
   --strict         fail when an expected entry does not exist yet
   --tests          also bundle the tests that run inside the editor
-  --watch          build again whenever a file changes
-  --meta           print what is loaded at activation and how big each file is
-  --outdir=FOLDER  write there instead of dist`;
+  --watch          rebuild whenever a file changes
+  --meta           print the size of each file and of the code loaded at activation
+  --outdir=FOLDER  output folder (default: dist)`;
 
 const rootDir = path.dirname(fileURLToPath(import.meta.url));
 
 /**
- * CommonJS dependencies inside an ES module bundle still ask for these. An old Node fails at the first line and prints it,
- * so it says why.
+ * Defines the globals that CommonJS dependencies need inside an ES module bundle. An outdated Node fails on the first
+ * line and prints it, so that line includes the required version.
  */
 const nodeBanner = [
   "import { createRequire as __createRequire } from 'node:module'; // This program needs Node 20.19 or newer.",
@@ -39,9 +39,9 @@ const nodeBanner = [
 const activationEntry = 'src/extension/extension.ts';
 
 /**
- * Keeps everything that loads at activation in one chunk. By itself the bundler cuts it into as many files as there are
- * sets of lazy parts sharing them (over forty). A lazy part that imports the entry shares all of it, so nothing is left
- * to cut. It costs nothing: the entry is loaded by then.
+ * Keeps all code that loads at activation in one chunk. By default, esbuild creates one chunk per set of lazy modules
+ * that share code (over forty). Making every lazy module import the entry point prevents this, at no cost, because
+ * the entry point is already loaded.
  */
 const oneActivationChunk = {
   name: 'one-activation-chunk',
@@ -67,7 +67,7 @@ const oneActivationChunk = {
   },
 };
 
-/** Every file of ours imports the editor's API, and as CommonJS each import of it copies its hundreds of members. */
+/** Merges all imports of the editor API into one. In CommonJS, each import copies hundreds of members. */
 function importEditorOnce(text) {
   let first;
   return text.replaceAll(/import\s*\*\s*as ([\w$]+)\s*from\s*"vscode";/g, (statement, name) => {
@@ -78,8 +78,8 @@ function importEditorOnce(text) {
 }
 
 /**
- * Writes the chunks as CommonJS, which the bundler does not split. The editor loads that form at once, whereas every
- * ES module waits its turn between the other extensions that start: at activation and at each lazy part.
+ * Converts the chunks to CommonJS, for which esbuild has no code splitting. The editor loads CommonJS synchronously,
+ * whereas each ES module queues behind other starting extensions, both at activation and for each lazy module.
  */
 const writeAsCommonJs = {
   name: 'write-as-common-js',
@@ -104,10 +104,10 @@ const writeAsCommonJs = {
   },
 };
 
-/** Build configurations of the entries that exist, and the names of those that do not. */
+/** Returns the build configurations of the entry points that exist, and the names of those that are missing. */
 function configurations({ production, tests, outdir }) {
   const missing = [];
-  const present = (file) => {
+  const hasEntry = (file) => {
     const exists = existsSync(path.join(rootDir, file));
     if (!exists) {
       missing.push(file);
@@ -132,10 +132,11 @@ function configurations({ production, tests, outdir }) {
     mainFields: ['module', 'main'],
     banner: { js: nodeBanner },
   };
-  // The extension, and the tests inside the editor: older editors give each module form an API object of its own.
+  // The extension and its host tests must use the same format, because older editors create one API object per
+  // format.
   const asCommonJs = { banner: {}, outExtension: { '.js': '.cjs' } };
   const list = [];
-  if (present(activationEntry)) {
+  if (hasEntry(activationEntry)) {
     list.push({
       name: 'extension',
       options: {
@@ -151,7 +152,7 @@ function configurations({ production, tests, outdir }) {
     });
   }
   for (const folder of ['aggregator', 'simulator', 'extension/demo']) {
-    if (present(`src/${folder}/cli.ts`)) {
+    if (hasEntry(`src/${folder}/cli.ts`)) {
       const program = path.basename(folder);
       list.push({
         name: program,
@@ -165,7 +166,7 @@ function configurations({ production, tests, outdir }) {
       });
     }
   }
-  if (present('webview/index.ts')) {
+  if (hasEntry('webview/index.ts')) {
     list.push({
       name: 'page',
       options: {
@@ -212,7 +213,7 @@ function copyIcons(outdir) {
   }
 }
 
-/** Removes chunks and tests of earlier builds, but leaves young ones to an editor that may still load them. */
+/** Removes chunks and tests of earlier builds, but keeps recent chunks that a running editor may still load. */
 function removeStale(folder, written) {
   if (!existsSync(folder)) {
     return;
@@ -226,7 +227,7 @@ function removeStale(folder, written) {
   }
 }
 
-/** The output files that run when the extension activates: its entry and everything that imports statically. */
+/** Returns the output files that load at activation: the entry point and its static imports. */
 function activationFiles(metafile) {
   const entry = Object.keys(metafile.outputs).find(
     (file) => metafile.outputs[file].entryPoint === activationEntry,
@@ -260,7 +261,7 @@ export async function build(options = {}) {
   if (settings.strict && missing.length > 0) {
     throw new Error(`Missing entries: ${missing.join(', ')}`);
   }
-  const results = await Promise.all(list.map(({ options: one }) => esbuild.build(one)));
+  const results = await Promise.all(list.map(({ options: buildOptions }) => esbuild.build(buildOptions)));
   copyIcons(outdir);
   const written = new Set();
   const files = [];
@@ -285,7 +286,7 @@ export async function build(options = {}) {
   return { missing, activationBytes, files };
 }
 
-/** Builds the aggregator and the simulator alone, as the npm package carries them. */
+/** Builds only the aggregator and the simulator, for the npm package. */
 export async function buildPrograms(outdir) {
   const { list } = configurations({ production: true, tests: false, outdir });
   const programs = list.filter(({ name }) => name === 'aggregator' || name === 'simulator');
@@ -296,19 +297,19 @@ async function watch(options) {
   const outdir = path.resolve(rootDir, options.outdir ?? 'dist');
   const { list } = configurations({ ...options, outdir });
   copyIcons(outdir);
-  for (const { options: one } of list) {
-    const context = await esbuild.context({ ...one, logLevel: 'info' });
+  for (const { options: buildOptions } of list) {
+    const context = await esbuild.context({ ...buildOptions, logLevel: 'info' });
     await context.watch();
   }
 }
 
-const say = (text) => process.stderr.write(`${text}\n`);
+const print = (text) => process.stderr.write(`${text}\n`);
 
 async function main(args) {
   const known = /^--(dev|production|strict|tests|watch|meta|help|outdir=.+)$/;
   const unknown = args.find((arg) => !known.test(arg));
   if (unknown || args.includes('--help')) {
-    say(unknown ? `Unknown option: ${unknown}\n${usage}` : usage);
+    print(unknown ? `Unknown option: ${unknown}\n${usage}` : usage);
     process.exit(unknown ? 2 : 0);
   }
   const options = {
@@ -324,7 +325,7 @@ async function main(args) {
   const startedAt = performance.now();
   const result = await build(options);
   for (const file of result.missing) {
-    say(`bundle: ${file} does not exist yet, skipped`);
+    print(`bundle: ${file} does not exist yet, skipped`);
   }
   if (args.includes('--meta')) {
     for (const { file, bytes } of result.files.sort((left, right) => right.bytes - left.bytes)) {
@@ -334,7 +335,7 @@ async function main(args) {
       `${(result.activationBytes / 1000).toFixed(1).padStart(9)} kB  loaded at activation\n`,
     );
   }
-  say(`bundle: ${result.files.length} files in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  print(`bundle: ${result.files.length} files in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
 if (process.argv[1] && path.resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
@@ -342,7 +343,7 @@ if (process.argv[1] && path.resolve(process.argv[1]) === fileURLToPath(import.me
     await main(process.argv.slice(2));
   } catch (error) {
     if (!error.errors) {
-      say(error.message);
+      print(error.message);
     }
     process.exit(1);
   }

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+// Entry point of the `proxbox-aggregator` command.
 'use strict';
 require('./nodeVersion.cjs');
 require('./startProgram.cjs')('aggregator');

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+// Entry point of the `proxbox-simulator` command.
 'use strict';
 require('./nodeVersion.cjs');
 require('./startProgram.cjs')('simulator');

@@ -3,13 +3,13 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
 
-/** Runs a program that scripts/prepare.mjs built. A copy that npm took from Git without running scripts has none. */
+/** Runs a program built by scripts/prepare.mjs. It is missing if npm installed the package from Git with scripts disabled. */
 module.exports = function startProgram(name) {
   const file = path.join(__dirname, '..', 'dist', 'programs', `${name}.js`);
   if (!fs.existsSync(file)) {
     process.stderr.write(
-      `${name}: this copy was never built, because npm was told to run no scripts (ignore-scripts). ` +
-        'Install it again with --ignore-scripts=false, or install the archive that `npm pack` makes.\n',
+      `${name}: This installation was not built because npm scripts are disabled (ignore-scripts). ` +
+        'Reinstall it with --ignore-scripts=false, or install the archive created by `npm pack`.\n',
     );
     process.exit(1);
   }

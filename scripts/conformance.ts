@@ -1,4 +1,4 @@
-// Plays every scenario file of a folder through the HA engine and compares what happens with what the file expects.
+// Runs every scenario file in a folder through the HA engine and compares the result with the file's expectations.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { compareRun } from '../test/support/haSimulation/conformance.ts';
@@ -6,7 +6,7 @@ import { readScenario } from '../test/support/haSimulation/scenario.ts';
 
 const folder = process.argv[2] ?? '';
 if (!existsSync(folder) || !statSync(folder).isDirectory()) {
-  const reason = folder === '' ? '' : `There is no folder ${folder}.\n`;
+  const reason = folder === '' ? `The folder ${folder} does not exist.\n` : `There is no folder ${folder}.\n`;
   process.stderr.write(`${reason}Usage: npm run -s conformance -- DIR\n`);
   process.exit(2);
 }
@@ -25,7 +25,7 @@ for (const file of files) {
     const verdict = `level1 ${outcome.isLevel1 ? 'ok' : 'DIFFERS'} level2 ${outcome.isLevel2 ? 'ok' : 'DIFFERS'}`;
     line = outcome.difference === null ? verdict : `${verdict}  ${outcome.difference}`;
   } catch (error) {
-    line = `not played: ${error instanceof Error ? error.message : 'unknown error'}`;
+    line = `not run: ${error instanceof Error ? error.message : 'unknown error'}`;
   }
   process.stdout.write(`${file}  ${line}\n`);
 }

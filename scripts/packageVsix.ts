@@ -1,3 +1,4 @@
+// Builds and validates the VSIX, copies it to the project folder, and prints its contents and size.
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { announce, rootDir, withLock } from './lib/base.mjs';

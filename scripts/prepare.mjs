@@ -1,4 +1,4 @@
-// Builds the two programs that the npm package carries. npm runs this before it packs and when it installs from Git.
+// Builds the two programs in the npm package. npm runs this before packing and when it installs from Git.
 import { spawnSync } from 'node:child_process';
 import { lstatSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -15,20 +15,20 @@ function hasBundler() {
 }
 
 /**
- * For `npm install --global git+…`, npm 11 also installs globally what the package is built with: the copy it builds in
- * gets no dependencies, and where the package belongs there is a link to that copy, which is removed in the end.
+ * Works around `npm install --global git+…` in npm 11, which also runs the build's own install globally. The build
+ * copy then gets no dependencies, and the package's folder becomes a link to that copy, which npm later deletes.
  */
 function unlinkGlobalCopy() {
   const { name } = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
   const prefix = process.env.npm_config_global_prefix ?? process.env.npm_config_prefix ?? '';
   for (const folder of ['lib/node_modules', 'node_modules']) {
-    const place = path.join(prefix, folder, name);
+    const target = path.join(prefix, folder, name);
     if (
-      lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink() &&
-      realpathSync(place) === realpathSync(rootDir)
+      lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink() &&
+      realpathSync(target) === realpathSync(rootDir)
     ) {
-      rmSync(place);
-      mkdirSync(place);
+      rmSync(target);
+      mkdirSync(target);
     }
   }
 }
@@ -46,13 +46,13 @@ function installBuildTools() {
   spawnSync('npm', ['ci', ...options, '--loglevel=error', '--no-audit', '--no-fund'], {
     cwd: rootDir,
     env: cleanNpmEnv(),
-    // Standard output of `npm pack` is the name of the archive.
+    // Redirect to stderr, because `npm pack` prints the archive name on stdout.
     stdio: ['ignore', 2, 2],
   });
 }
 
 const isGlobal = process.env.npm_config_global === 'true';
-// A checkout may be installed without its development dependencies, but a package must have its programs.
+// A checkout can be installed without development dependencies, but a package must contain its programs.
 const needsPrograms = isGlobal || /^(pack|publish)$/.test(process.env.npm_command ?? '');
 
 if (needsPrograms && !hasBundler()) {

@@ -2,7 +2,7 @@
 import '../bin/nodeVersion.cjs';
 
 const { runMain } = await import('./lib/base.mjs');
-const { handOver } = await import('./lib/handOver.mjs');
+const { runTypeScript } = await import('./lib/runTypeScript.mjs');
 const { findNode } = await import('./lib/node.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
 
@@ -12,10 +12,10 @@ const file = `src/${name}/cli.ts`;
 await runMain(async () => {
   await setUp(['dependencies'], { isQuiet: true });
   if (findNode() === process.execPath) {
-    // No second process for what may run for months.
+    // Avoid a second process, because these programs can run for months.
     process.argv.splice(2, 1);
     await import(new URL(`../${file}`, import.meta.url).href);
   } else {
-    handOver(file, args);
+    runTypeScript(file, args);
   }
 });

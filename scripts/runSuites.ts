@@ -1,26 +1,26 @@
-// Runs the named test suites and ends with the sum over all of them. Usage: node runSuites.ts SUITES… -- [OPTIONS FOR MOCHA]
+// Runs the named test suites and prints the totals. Usage: node runSuites.ts SUITES… -- [MOCHA OPTIONS]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { announce, resultsDir, rootDir } from './lib/base.mjs';
 import { startOwned } from './lib/processes.ts';
 import { type Counts, runSuite } from './lib/runSuite.ts';
-import { slowNeeds, suiteNeeds } from './lib/suites.mjs';
+import { slowComponents, suiteComponents } from './lib/suites.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
-/** Suites that need the bundle, respectively the VSIX. */
+/** The suites that require the bundle, and those that require the VSIX. */
 const needsBundle = new Set(['webview', 'service', 'smoke', 'host', 'oldest', 'e2e']);
 const needsVsix = new Set(['smoke', 'e2e']);
 
 const separator = process.argv.indexOf('--', 2);
 const names = process.argv.slice(2, separator);
-const passedOn = process.argv.slice(separator + 1);
+const mochaArgs = process.argv.slice(separator + 1);
 
 const interruption = new AbortController();
 const totals: Counts = { passed: 0, failed: 0, skipped: 0 };
 const failures: string[] = [];
 
-/** The bundle and the VSIX; a failure is reported by the suites that need them. */
+/** Builds the bundle and the VSIX. Returns the error, which the suites that require them report. */
 async function prepare(): Promise<string | undefined> {
   try {
     if (names.some((name) => needsBundle.has(name))) {
@@ -41,13 +41,14 @@ async function prepare(): Promise<string | undefined> {
   }
 }
 
-const slowNeedsOf = (name: string): string[] => slowNeeds.filter((need) => suiteNeeds[name]?.includes(need));
+const slowComponentsOf = (name: string): string[] =>
+  slowComponents.filter((component) => suiteComponents[name]?.includes(component));
 
 /** Installs the editors and NetBox, or waits for the process that does. Resolves with whether they are ready. */
 async function finishSetUp(): Promise<boolean> {
-  const needs = new Set(names.flatMap(slowNeedsOf));
-  if (needs.size === 0) return true;
-  const setUp = startOwned(process.execPath, [path.join(rootDir, 'scripts', 'setup.mjs'), ...needs], {
+  const components = new Set(names.flatMap(slowComponentsOf));
+  if (components.size === 0) return true;
+  const setUp = startOwned(process.execPath, [path.join(rootDir, 'scripts', 'setup.mjs'), ...components], {
     inherit: true,
   });
   interruption.signal.addEventListener('abort', () => void setUp.stop());
@@ -55,34 +56,34 @@ async function finishSetUp(): Promise<boolean> {
 }
 let finishedSetUp: Promise<boolean> | undefined;
 
-/** With fewer cores browsers and their tests wait for each other, and what is slow then looks like a fault. */
-const coresForTwo = 4;
+/** With fewer cores, parallel suites slow each other down enough to cause timeouts. */
+const minCoresForTwoLanes = 4;
 
 /**
- * Runs suites until none is left. Two lanes share them where the machine has the cores for it.
- * One takes the quick ones from the beginning of the list, the other the long ones from its end.
+ * Runs all suites, in two parallel lanes if there are enough cores. One lane takes the fast suites from the start of
+ * the list, and the other takes the slow ones from the end.
  */
 async function runLanes(preparationProblem: string | undefined): Promise<void> {
   const waiting = [...names];
-  const isShared = names.length > 1 && availableParallelism() >= coresForTwo;
+  const isShared = names.length > 1 && availableParallelism() >= minCoresForTwoLanes;
   const runLane = async (next: () => string | undefined): Promise<void> => {
     for (let name = next(); name !== undefined && !interruption.signal.aborted; name = next()) {
-      const say = (text: string): void => {
+      const print = (text: string): void => {
         const isNamed = !isShared || text.startsWith(name);
         process.stdout.write(`${isNamed ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
       };
       let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
-      // Suites with servers and browsers do not share the processor with an installation.
-      if (suiteNeeds[name]?.length !== 0) finishedSetUp ??= finishSetUp();
-      if ((await finishedSetUp) === false && slowNeedsOf(name).length > 0) {
-        say(`${name}: set-up failed, see above`);
+      // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
+      if (suiteComponents[name]?.length !== 0) finishedSetUp ??= finishSetUp();
+      if ((await finishedSetUp) === false && slowComponentsOf(name).length > 0) {
+        print(`${name}: setup failed, see above`);
       } else if (preparationProblem && needsBundle.has(name)) {
-        say(`${name}: the bundle could not be built\n${preparationProblem}`);
+        print(`${name}: the bundle could not be built\n${preparationProblem}`);
       } else {
         counts = await runSuite(name, {
-          passedOn,
+          mochaArgs,
           listsTests: names.length === 1,
-          say,
+          print,
           onFailure: (report) => failures.push(`${name}:${report.split('\n').slice(0, 8).join('\n')}`),
           signal: interruption.signal,
         });

@@ -1,15 +1,15 @@
-// Sets up what is missing on this machine; see lib/setUp.mjs.
+// Entry point of `npm run setup`: installs the components that are missing on this machine. See lib/setUp.mjs.
 import '../bin/nodeVersion.cjs';
 
 const { announce, runMain } = await import('./lib/base.mjs');
-const { allNeeds, setUp } = await import('./lib/setUp.mjs');
+const { allComponents, setUp } = await import('./lib/setUp.mjs');
 
-const usage = `Usage: node scripts/setup.mjs [needs…]
-Sets up what is missing. Needs: ${allNeeds.join(', ')}.
-Without any: everything but the oldest editor host and NetBox.`;
+const usage = `Usage: node scripts/setup.mjs [components…]
+Installs missing components. Components: ${allComponents.join(', ')}.
+By default, installs all except the oldest editor host and NetBox.`;
 
 const args = process.argv.slice(2);
-const unknown = args.find((arg) => !allNeeds.includes(arg));
+const unknown = args.find((arg) => !allComponents.includes(arg));
 if (args.includes('--help')) {
   process.stdout.write(`${usage}\n`);
 } else if (unknown !== undefined) {

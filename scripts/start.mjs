@@ -1,20 +1,20 @@
-// Sets up what is missing and then runs the console; see startConsole.ts for what that is.
+// Entry point of `npm start`: installs missing components, then runs startConsole.ts.
 import '../bin/nodeVersion.cjs';
 
 const { announce, runMain } = await import('./lib/base.mjs');
-const { handOver } = await import('./lib/handOver.mjs');
+const { runTypeScript } = await import('./lib/runTypeScript.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
 
 const usage = `Usage: npm start -- [options]
-Runs the console in a VS Code workbench on loopback, with its embedded demo clusters.
+Runs the extension with demo clusters in a browser-based VS Code on localhost.
 
-  --json           print one line {"ready":true,"url":…} on stdout and nothing else; opens no browser
+  --json           print only {"ready":true,"url":…} on stdout, and do not open a browser
                    (npm itself adds two lines; \`npm start --silent -- --json\` or \`node scripts/start.mjs --json\` do not)
-  --no-open        open no browser
-  --port=N         listen on this port instead of the last one, or a free one
-  --data-dir=DIR   keep settings and extensions there instead of .cache/run
+  --no-open        do not open a browser
+  --port=N         port to listen on (default: the previous port, or a free one)
+  --data-dir=DIR   folder for settings and extensions (default: .cache/run)
   --desktop        open the desktop editor (command \`code\`) instead
-  --help           print this`;
+  --help           print this help`;
 
 const known = /^--(json|no-open|desktop|port=\d{1,5}|data-dir=.+)$/;
 
@@ -28,6 +28,6 @@ if (args.includes('--help')) {
 } else {
   await runMain(async () => {
     await setUp(args.includes('--desktop') ? ['dependencies'] : ['dependencies', 'editor-host']);
-    handOver('scripts/startConsole.ts', args);
+    runTypeScript('scripts/startConsole.ts', args);
   });
 }

@@ -1,3 +1,4 @@
+// Installs the extension in a browser-based or desktop VS Code and starts it with demo clusters.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,13 +13,13 @@ import {
   startEditorServer,
   writeSettings,
 } from './lib/editorServer.ts';
-import { markerName } from './lib/marked.mjs';
-import { endRemainsOf, readOwner, writeOwner } from './lib/owner.mjs';
+import { killLeftoverProcesses, readOwner, writeOwner } from './lib/owner.mjs';
 import { freePort, ownMarker } from './lib/processes.ts';
+import { markerName } from './lib/processMarker.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
-/** What a person finds on the first start: simulated clusters, reached through the embedded aggregator. */
-const firstConnections = {
+/** The connections on first start: simulated clusters behind the embedded aggregator. */
+const initialConnections = {
   'proxbox.connections': [{ id: 'demo', kind: 'demo', name: 'Demo', enabled: true }],
 };
 
@@ -32,11 +33,11 @@ const { values: options } = parseArgs({
   },
 });
 
-/** For programs that stay open when this one ends. */
-const lastingEnv = { ...process.env, [markerName]: undefined };
+/** The environment for programs that must outlive this one. */
+const detachedEnv = { ...process.env, [markerName]: undefined };
 
-/** Asks the extension for its first steps, which the editor opens only for what is installed while it runs. */
-const firstStepsEnv = { PROXBOX_OPEN_WALKTHROUGH: '1' };
+/** Makes the extension open its walkthrough. The editor only does that for extensions installed while it is running. */
+const walkthroughEnv = { PROXBOX_OPEN_WALKTHROUGH: '1' };
 
 const runDir = path.resolve(options['data-dir'] ?? path.join(cacheDir, 'run'));
 const serverDir = path.join(runDir, 'server');
@@ -62,17 +63,17 @@ function stop(code: number): Promise<void> {
   return stopping;
 }
 
-/** Two runs would share one data folder; the second says who the first is. */
+/** Takes ownership of the data folder, and fails if another run is using it. */
 async function claimRunDir(): Promise<void> {
   mkdirSync(runDir, { recursive: true, mode: 0o700 });
   const owner = readOwner(ownerFile);
   if (owner?.isAlive) {
     throw new Error(
-      `The console already runs (process ${owner.pid}). Stop it with Ctrl-C there, or start a second one with --data-dir=DIR.`,
+      `Proxbox is already running (process ${owner.pid}). Stop it with Ctrl+C, or start a second instance with --data-dir=DIR.`,
     );
   }
   if (owner) {
-    await endRemainsOf(owner);
+    await killLeftoverProcesses(owner);
   }
   writeOwner(ownerFile, ownMarker);
   ownsRunDir = true;
@@ -83,13 +84,13 @@ function prepareWorkspace(): void {
     mkdirSync(workspaceDir, { recursive: true });
     writeFileSync(
       path.join(workspaceDir, 'README.md'),
-      '# Sample folder\n\nThe console needs no folder. This one is open so that the workbench has something to show.\n',
+      '# Sample folder\n\nThe extension does not require a folder. This one is only open so that the workbench is not empty.\n',
     );
   }
 }
 
-/** Installs the VSIX unless exactly this one is installed already. */
-async function installConsole(vsixFile: string): Promise<void> {
+/** Installs the VSIX unless the same build is already installed. */
+async function installExtension(vsixFile: string): Promise<void> {
   const stampFile = path.join(serverDir, 'installed-vsix');
   const hash = createHash('sha256').update(readFileSync(vsixFile)).digest('hex');
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash) {
@@ -100,7 +101,7 @@ async function installConsole(vsixFile: string): Promise<void> {
   writeFileSync(stampFile, hash);
 }
 
-/** The port of the last time; 0 for none. A browser keeps keys and layout by address. */
+/** Returns the previous port, or 0. Reusing it matters because browsers store secrets and layout per origin. */
 function lastPort(): number {
   const text = existsSync(portFile) ? readFileSync(portFile, 'utf8') : '';
   return /^\d{4,5}$/.test(text) ? Math.min(Number(text), 65_535) : 0;
@@ -112,8 +113,8 @@ function writePrivateFile(file: string, text: string): void {
 }
 
 /**
- * Opens the browser on a file that leads to the address: an argument of a command can be read by everybody on the
- * machine, and the address carries the token.
+ * Opens the browser on a private file that redirects to the URL. The URL contains the token, and command-line
+ * arguments are visible to all users of the machine.
  */
 function openBrowser(url: string): void {
   const hasScreen = process.platform !== 'linux' || process.env.DISPLAY || process.env.WAYLAND_DISPLAY;
@@ -126,8 +127,8 @@ function openBrowser(url: string): void {
     `<!doctype html><meta charset="utf-8"><meta http-equiv="refresh" content="0;url=${url.replaceAll('&', '&amp;')}">\n`,
   );
   const command = process.platform === 'darwin' ? 'open' : 'xdg-open';
-  const child = spawn(command, [file], { stdio: 'ignore', detached: true, env: lastingEnv });
-  child.on('error', () => announce('start: no browser could be opened; open the address above'));
+  const child = spawn(command, [file], { stdio: 'ignore', detached: true, env: detachedEnv });
+  child.on('error', () => announce('start: could not open a browser; open the URL above'));
   child.unref();
 }
 
@@ -135,14 +136,14 @@ async function runWorkbench(): Promise<void> {
   await claimRunDir();
   prepareWorkspace();
   const vsixFile = await ensureVsix();
-  // Only on the first start: afterwards they belong to the person.
+  // Write the defaults only on first start, to preserve the user's changes.
   if (!hasSettings(serverDir, 'User')) {
     writeSettings(serverDir, 'User', calmSettings);
   }
   if (!hasSettings(serverDir, 'Machine')) {
-    writeSettings(serverDir, 'Machine', firstConnections);
+    writeSettings(serverDir, 'Machine', initialConnections);
   }
-  await installConsole(vsixFile);
+  await installExtension(vsixFile);
   const token = randomBytes(24).toString('hex');
   const tokenFile = path.join(runDir, 'token');
   writePrivateFile(tokenFile, token);
@@ -151,16 +152,16 @@ async function runWorkbench(): Promise<void> {
     dataDir: serverDir,
     port: Number(options.port ?? (await freePort(lastPort()))),
     tokenFile,
-    // Until then the window of a browser that was killed goes on reading clusters, and keeps the demo running.
+    // Until this expires, the window of a killed browser keeps polling clusters and running the demo.
     reconnectWithinS: 10 * 60,
-    env: firstStepsEnv,
+    env: walkthroughEnv,
   });
   writeFileSync(portFile, String(server.port));
   const url = `${server.origin}/?tkn=${token}&folder=${encodeURIComponent(workspaceDir)}`;
   void server.process.exited.then((code) => {
     if (!stopping) {
       announce(
-        `The workbench ended by itself (${code ?? 'signal'}).\n${server?.process.output().slice(-4_000)}`,
+        `The workbench exited unexpectedly (${code ?? 'signal'}).\n${server?.process.output().slice(-4_000)}`,
       );
       void stop(1);
     }
@@ -169,7 +170,7 @@ async function runWorkbench(): Promise<void> {
     process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
     return;
   }
-  process.stdout.write(`\nThe console runs at\n\n  ${url}\n\nCtrl-C stops it.\n`);
+  process.stdout.write(`\nProxbox is running at\n\n  ${url}\n\nPress Ctrl+C to stop it.\n`);
   if (!options['no-open'] && !process.env.CI) {
     openBrowser(url);
   }
@@ -178,7 +179,7 @@ async function runWorkbench(): Promise<void> {
 async function runDesktop(): Promise<void> {
   if (spawnSync('code', ['--version']).status !== 0) {
     throw new Error(
-      'The command `code` was not found, so there is no desktop editor to open. Install VS Code with its shell command, or run `npm start` for the workbench in a browser.',
+      'The `code` command was not found. Install VS Code and its shell command, or run `npm start` to use a browser instead.',
     );
   }
   prepareWorkspace();
@@ -187,31 +188,31 @@ async function runDesktop(): Promise<void> {
   const settingsFile = path.join(desktopDir, 'data', 'User', 'settings.json');
   if (!existsSync(settingsFile)) {
     mkdirSync(path.dirname(settingsFile), { recursive: true });
-    writeFileSync(settingsFile, `${JSON.stringify({ ...calmSettings, ...firstConnections }, null, 2)}\n`);
+    writeFileSync(settingsFile, `${JSON.stringify({ ...calmSettings, ...initialConnections }, null, 2)}\n`);
   }
-  // A profile of its own: the person's editor keeps its settings and extensions.
+  // Use a separate profile, so that the user's own settings and extensions are not affected.
   const profile = [
     `--user-data-dir=${path.join(desktopDir, 'data')}`,
     `--extensions-dir=${path.join(desktopDir, 'extensions')}`,
   ];
   const install = spawnSync('code', [...profile, '--install-extension', vsixFile, '--force'], {
     encoding: 'utf8',
-    env: lastingEnv,
+    env: detachedEnv,
   });
   if (install.status !== 0) {
-    throw new Error(`Installing the extension did not work.\n${install.stdout}${install.stderr}`);
+    throw new Error(`Could not install the extension.\n${install.stdout}${install.stderr}`);
   }
   const open = spawnSync('code', [...profile, '--new-window', workspaceDir], {
     stdio: 'inherit',
-    env: { ...lastingEnv, ...firstStepsEnv },
+    env: { ...detachedEnv, ...walkthroughEnv },
   });
   if (open.status !== 0) {
-    throw new Error('The desktop editor did not open.');
+    throw new Error('Could not open the desktop editor.');
   }
-  announce('The desktop editor opens with the console installed.');
+  announce('Opening the desktop editor with the extension installed.');
 }
 
-// A second Ctrl-C changes nothing: the first one already stops everything within seconds.
+// A second Ctrl+C is ignored, because the first one stops everything within seconds.
 process.on('SIGINT', () => void stop(130));
 process.on('SIGTERM', () => void stop(143));
 process.on('SIGHUP', () => void stop(129));

@@ -1,14 +1,14 @@
-// Sets up what is missing and then runs the test suites; see runSuites.ts.
+// Entry point of `npm test`: installs missing components, then runs runSuites.ts.
 import '../bin/nodeVersion.cjs';
 
 const { announce, runMain } = await import('./lib/base.mjs');
-const { handOver } = await import('./lib/handOver.mjs');
+const { runTypeScript } = await import('./lib/runTypeScript.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
-const { allSuiteNames, suiteNames, suiteNeeds, usualSuiteNames } = await import('./lib/suites.mjs');
+const { allSuiteNames, suiteNames, suiteComponents, defaultSuiteNames } = await import('./lib/suites.mjs');
 
 const usage = `Usage: npm test -- [suites…] [mocha options or test files]
 Runs the named suites: ${suiteNames.join(', ')}.
-Without a name it runs ${usualSuiteNames.join(', ')}.
+Without a name it runs ${defaultSuiteNames.join(', ')}.
 \`all\` runs every suite but \`pve\`. \`smoke\` is one test of \`e2e\`, in the real editor and browser.
 \`oldest\` is the host suite in the oldest supported editor, and \`netbox\` uses a real NetBox. Both are installed when
 they are first needed, which takes minutes.
@@ -32,10 +32,10 @@ if (rest.includes('--help')) {
   process.exitCode = 2;
 } else {
   await runMain(async () => {
-    const names = named.length > 0 ? suiteNames.filter((name) => named.includes(name)) : usualSuiteNames;
-    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteNeeds[name])])], {
-      skipsSlow: true,
+    const names = named.length > 0 ? suiteNames.filter((name) => named.includes(name)) : defaultSuiteNames;
+    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteComponents[name])])], {
+      skipSlow: true,
     });
-    handOver('scripts/runSuites.ts', [...names, '--', ...rest]);
+    runTypeScript('scripts/runSuites.ts', [...names, '--', ...rest]);
   });
 }

@@ -1,4 +1,4 @@
-// Writes the JSON schema of intent documents from the contract. A unit test holds that it is current.
+// Writes the JSON schema of intent documents from the contract. A unit test checks that it is current.
 // Usage: node scripts/writeSchemas.ts
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

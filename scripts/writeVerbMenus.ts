@@ -1,4 +1,4 @@
-// Writes the commands and menus of the verbs on guests into package.json, as they are declared. A unit test holds that they are current.
+// Writes the commands and menus of guest operations to package.json. A unit test checks that they are current.
 // Usage: node scripts/writeVerbMenus.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

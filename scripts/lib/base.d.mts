@@ -9,13 +9,13 @@ export interface EditorHostPaths {
 }
 export interface EditorHost extends EditorHostPaths {
   readonly name: EditorHostName;
-  /** Of the package, not of the VS Code in it. */
+  /** The version of the npm package, not of the VS Code that it contains. */
   readonly version: string;
   readonly nodeMajor: number;
   readonly dir: string;
-  /** File that each native module is built into, by module. */
+  /** The binary that each native module builds, by module name. */
   readonly natives: Readonly<Record<string, string>>;
-  /** Versions of the registry for what the package takes from elsewhere; null: it is installed as it is. */
+  /** Registry versions that replace non-registry dependencies; `null` to install the package unchanged. */
   readonly pins: Readonly<Record<string, string>> | null;
 }
 export function editorHost(name?: EditorHostName): EditorHost;
@@ -24,9 +24,9 @@ export class SetupError extends Error {}
 export interface RunStepOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
-  /** Says how far the step is, for the line printed every few seconds. */
+  /** Returns the progress to show in the periodic status line. */
   readonly detail?: () => string | undefined;
-  /** It stays in this process's group and terminal instead of getting a group of its own. */
+  /** Keeps the command in this process's group and terminal instead of creating a new group. */
   readonly sharesTerminal?: boolean;
 }
 export function findBrowser(): string | undefined;

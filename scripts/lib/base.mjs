@@ -1,22 +1,23 @@
-// What every script needs before anything is installed: plain JavaScript for Node 20 and no dependency.
+// Paths and helpers that scripts need before anything is installed. Plain JavaScript for Node 20, without
+// dependencies.
 import { spawn } from 'node:child_process';
 import { accessSync, constants, mkdirSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { markerName, nestedMarker, signalAll } from './marked.mjs';
-import { endRemainsOf, readOwner, writeOwner } from './owner.mjs';
+import { killLeftoverProcesses, readOwner, writeOwner } from './owner.mjs';
+import { markerName, nestedMarker, signalAll } from './processMarker.mjs';
 
 export const rootDir = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 export const cacheDir = path.join(rootDir, '.cache');
 export const resultsDir = path.join(rootDir, 'test-results');
 
-/** The npm package that carries a whole VS Code workbench with its Node extension host. */
+/** The npm package that contains a VS Code workbench and its Node extension host. */
 export const editorHostPackage = 'code-server';
 
 /**
- * The editor hosts that tests run in. The newest one also carries `npm start`; the oldest one is VS Code 1.106, the
- * oldest that `engines.vscode` in package.json admits, on the Node it was made for.
+ * The editor hosts that tests run in. `npm start` uses the newest one. The oldest is VS Code 1.106, the minimum
+ * allowed by `engines.vscode` in package.json, on its matching Node version.
  */
 const editorHosts = {
   newest: {
@@ -24,7 +25,7 @@ const editorHosts = {
     version: '4.139.1',
     nodeMajor: 24,
     dir: path.join(cacheDir, 'editor-host'),
-    // Native modules that are loaded, by the file they are built into.
+    // The native modules that are loaded, and the binary that each one builds.
     natives: {
       '@vscode/spdlog': 'spdlog.node',
       '@vscode/sqlite3': 'vscode-sqlite3.node',
@@ -43,38 +44,40 @@ const editorHosts = {
       'native-watchdog': 'watchdog.node',
       'node-pty': 'pty.node',
     },
-    // It names a Git commit here, which is later than the release before it and part of the one after.
+    // The package pins a Git commit here. This is the first release that contains it.
     pins: { '@parcel/watcher': '2.5.6' },
   },
 };
 
-/** The editor host of this name, `newest` or `oldest`, with the paths in its folder. */
+/** Returns the editor host with this name, `newest` or `oldest`, including its paths. */
 export function editorHost(name = 'newest') {
   const host = editorHosts[name];
   if (!host) {
-    throw new SetupError(`There is no editor host "${name}". Known: ${Object.keys(editorHosts).join(', ')}.`);
+    throw new SetupError(
+      `Unknown editor host "${name}". Use one of: ${Object.keys(editorHosts).join(', ')}.`,
+    );
   }
   return { ...host, ...editorHostPaths(host.dir) };
 }
 
-/** Where the programs of an editor host lie that is installed in this folder. */
+/** Returns the program paths of an editor host that is installed in this folder. */
 export function editorHostPaths(dir) {
   const vscodeDir = path.join(dir, 'node_modules', editorHostPackage, 'lib', 'vscode');
   return { vscodeDir, serverMain: path.join(vscodeDir, 'out', 'server-main.js') };
 }
 
-/** What a person or a system ends a program with. */
-export const endSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+/** The signals that ask a program to terminate. */
+export const terminationSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** A failure a person can act on: printed without a stack. */
+/** An error that the user can fix. It is printed without a stack trace. */
 export class SetupError extends Error {}
 
-/** Where npm keeps its downloads when it cannot write where it usually does: a machine's account often has no home. */
-function npmCacheInstead() {
-  const usual = path.join(process.env.npm_config_cache ?? path.join(homedir(), '.npm'), '_cacache');
+/** Redirects npm's cache if the default one is not writable, because service accounts often have no home folder. */
+function fallbackNpmCache() {
+  const defaultCache = path.join(process.env.npm_config_cache ?? path.join(homedir(), '.npm'), '_cacache');
   try {
-    mkdirSync(usual, { recursive: true });
-    accessSync(usual, constants.W_OK);
+    mkdirSync(defaultCache, { recursive: true });
+    accessSync(defaultCache, constants.W_OK);
     return {};
   } catch {
     return { npm_config_cache: path.join(cacheDir, 'npm') };
@@ -82,9 +85,9 @@ function npmCacheInstead() {
 }
 
 /**
- * The environment for a nested npm: without what an outer `npm run` put there, and without this project's bin folder
- * on PATH, whose `node` disappears while the dependencies are being replaced. The name of the outer npm goes too, because
- * packages read from it which Node they are installed for.
+ * Returns the environment for a nested npm. It removes the variables set by an outer `npm run`, including the user
+ * agent, from which packages detect the Node version. It also removes this project's bin folder from PATH, because
+ * its `node` disappears while dependencies are reinstalled.
  */
 export function cleanNpmEnv(extra = {}) {
   const env = {};
@@ -106,10 +109,10 @@ export function cleanNpmEnv(extra = {}) {
       (folder) => !folder.endsWith(path.join('node_modules', '.bin')) && !folder.includes('node-gyp-bin'),
     )
     .join(separator);
-  return { ...env, ...npmCacheInstead(), ...extra };
+  return { ...env, ...fallbackNpmCache(), ...extra };
 }
 
-/** A Chromium to test with: the one PROXBOX_CHROMIUM names or the first that is installed. */
+/** Returns the Chromium for tests: PROXBOX_CHROMIUM, or else the first one that is installed. */
 export function findBrowser() {
   const candidates = [
     process.env.PROXBOX_CHROMIUM,
@@ -128,20 +131,17 @@ export function findBrowser() {
   });
 }
 
-/** Seconds with one decimal since `startedAt` (performance.now()). */
+/** Formats the seconds since `startedAt`, a value of `performance.now()`. */
 export function secondsSince(startedAt) {
-  return `${((performance.now() - startedAt) / 1000).toFixed(1)} s`;
+  return `${((performance.now() - startedAt) / 1000).toFixed(1)}s`;
 }
 
-/** Announces on stderr, so that stdout stays free for machine-readable lines. */
+/** Prints a status line to stderr, which keeps stdout free for machine-readable output. */
 export function announce(text) {
   process.stderr.write(`${text}\n`);
 }
 
-/**
- * Runs a long step. Its output is kept and shown only when it fails; meanwhile a line says every few seconds that it is
- * still going on.
- */
+/** Runs a long setup step and prints a progress line every few seconds. The step's output is shown only if it fails. */
 export async function runStep(title, command, args, options = {}) {
   const startedAt = performance.now();
   announce(`setup: ${title} …`);
@@ -150,7 +150,7 @@ export async function runStep(title, command, args, options = {}) {
     cwd: options.cwd ?? rootDir,
     env: options.env ?? process.env,
     stdio: ['ignore', 'pipe', 'pipe'],
-    // A group of its own: npm's and apt's own children end with it.
+    // Use a separate process group, so that the children of npm and apt are terminated too.
     detached: !options.sharesTerminal,
   });
   const keep = (data) => {
@@ -169,37 +169,39 @@ export async function runStep(title, command, args, options = {}) {
     signalAll([options.sharesTerminal ? child.pid : -child.pid], 'SIGTERM');
   };
   const interrupt = () => {
-    announce(`setup: ${title}: interrupted; the next run starts this step again`);
+    announce(`setup: ${title}: interrupted; the next run will repeat this step`);
     process.exit(130);
   };
   process.once('exit', stop);
-  for (const signal of endSignals) {
+  for (const signal of terminationSignals) {
     process.once(signal, interrupt);
   }
   try {
     const failure = await new Promise((resolve) => {
       child.once('error', (error) => resolve(error.message));
-      child.once('close', (code, signal) => resolve(code === 0 ? undefined : `ended with ${signal ?? code}`));
+      child.once('close', (code, signal) =>
+        resolve(code === 0 ? undefined : `exited with ${signal ?? code}`),
+      );
     });
     if (failure) {
       const tail = Buffer.concat(output).toString('utf8').trimEnd().split('\n').slice(-60).join('\n');
       throw new SetupError(
-        `${title} did not work: ${command} ${failure}.\n${tail}\n\nThe next run starts this step again.`,
+        `Setup failed (${title}): ${command} ${failure}.\n${tail}\n\nThe next run will repeat this step.`,
       );
     }
     announce(`setup: ${title}: done in ${secondsSince(startedAt)}`);
   } finally {
     clearInterval(ticker);
     process.removeListener('exit', stop);
-    for (const signal of endSignals) {
+    for (const signal of terminationSignals) {
       process.removeListener(signal, interrupt);
     }
   }
 }
 
 /**
- * Runs `body` while no other process of this checkout holds the lock of this name. What `body` starts carries a marker:
- * should this process be killed, the next holder ends what is left of it first.
+ * Runs `body` while holding a named lock for this checkout. Processes started by `body` carry a marker, so that the
+ * next lock holder can kill them if this process is killed.
  */
 export async function withLock(name, body) {
   mkdirSync(cacheDir, { recursive: true });
@@ -219,12 +221,12 @@ export async function withLock(name, body) {
         throw error;
       }
     }
-    // Without an owner the other process has made the folder but not yet the file, or is just giving it back.
+    // The owner file is briefly missing while another process acquires or releases the lock.
     const owner = readOwner(ownerFile);
     ownerlessSince = owner ? undefined : (ownerlessSince ?? Date.now());
     if (owner ? !owner.isAlive : Date.now() - ownerlessSince > 5_000) {
       if (owner) {
-        await endRemainsOf(owner);
+        await killLeftoverProcesses(owner);
       }
       rmSync(lockDir, { recursive: true, force: true });
       continue;

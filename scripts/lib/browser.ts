@@ -2,11 +2,11 @@ import { type Browser, chromium } from 'playwright-core';
 import { findBrowser, SetupError } from './base.mjs';
 import { markOwnChildren } from './processes.ts';
 
-/** Starts the installed Chromium without a window. It ends with this process at the latest. */
+/** Starts the installed Chromium in headless mode. It is killed when this process exits. */
 export async function launchBrowser(): Promise<Browser> {
   const executablePath = findBrowser();
   if (!executablePath) {
-    throw new SetupError('No Chromium was found. Run: npm run setup');
+    throw new SetupError('Chromium was not found. Run: npm run setup');
   }
   markOwnChildren();
   return chromium.launch({

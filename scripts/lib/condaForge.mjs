@@ -1,18 +1,18 @@
-// Programs from conda-forge, for machines that have micromamba: it needs no root and starts no service.
+// Installs programs from conda-forge on machines with micromamba, which needs no root and starts no services.
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { runStep } from './base.mjs';
 
-/** The micromamba of this machine, or undefined. Its shell set-up may make it a function and name the program apart. */
+/** Returns the micromamba executable, if any. Its shell integration may define a function and set MAMBA_EXE instead. */
 export function findMicromamba() {
   return ['micromamba', process.env.MAMBA_EXE].find(
     (program) => program && spawnSync(program, ['--version']).status === 0,
   );
 }
 
-/** Installs packages into `dir`, which is moved to `finalDir` afterwards: programs keep the path that they lie at. */
+/** Installs packages into `dir`, prepared to run from `finalDir`, because conda programs embed their own path. */
 export async function installFromCondaForge(title, { dir, finalDir }, packages) {
-  // Its downloads are not kept, and an account without a home has no other place for them.
+  // Use a temporary download folder, because the account may have no home folder.
   const downloads = `${dir}.downloads`;
   await runStep(title, findMicromamba() ?? 'micromamba', [
     'create',

@@ -1,6 +1,6 @@
 export interface PackageSetUpOptions {
-  /** Between two attempts while another program installs packages. */
-  readonly pauseMs?: number;
+  /** The delay between attempts while another program holds the package lock. */
+  readonly retryDelayMs?: number;
 }
 export function updatePackageLists(options?: PackageSetUpOptions): Promise<void>;
-export function setUpPackages(wanted: readonly string[], options?: PackageSetUpOptions): Promise<void>;
+export function setUpPackages(required: readonly string[], options?: PackageSetUpOptions): Promise<void>;

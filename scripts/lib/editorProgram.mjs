@@ -1,6 +1,6 @@
-// The editor host with the one route that its secret storage asks the server for. The workbench in a browser encrypts what
-// extensions keep there with two halves of a key: its own, and the one that `POST /mint-key` gives. The editor host by itself
-// has no such route, and everything would be forgotten with the page. Plain JavaScript for the Node of any editor host.
+// Starts the editor host with an extra route, `POST /mint-key`. A browser workbench encrypts the secrets of extensions with a
+// key made of two halves: its own, and the one that this route returns. Without the route, secrets are lost when the page
+// closes. Plain JavaScript, so that it runs on the Node version of any editor host.
 //
 // Usage: node editorProgram.mjs SERVER_MAIN [options of the editor host]
 import { randomBytes, timingSafeEqual } from 'node:crypto';
@@ -26,7 +26,10 @@ const { values: options } = parseArgs({
 const tokenFile = options['connection-token-file'];
 const token = tokenFile === undefined ? null : readFileSync(tokenFile, 'utf8').trim();
 
-/** The server's half of the key. It lies beside settings and extensions, so that it lasts as long as they do. */
+/**
+ * Returns the server's half of the key. It is stored next to the settings and extensions, so that it has the same
+ * lifetime.
+ */
 function readKeyHalf() {
   const folder = path.join(options['server-data-dir'], 'data');
   const file = path.join(folder, 'secret-key-half');
@@ -39,8 +42,8 @@ function readKeyHalf() {
   return readFileSync(file);
 }
 
-/** Whether a request comes from a workbench that this server has let in, by the cookie it was given. */
-function isLetIn({ headers }) {
+/** Whether a request has the same origin and the connection token cookie of an authenticated workbench. */
+function isAuthenticated({ headers }) {
   if (headers.origin !== undefined && headers.origin !== `http://${headers.host}`) return false;
   if (token === null) return true;
   const cookie = /(?:^|;\s*)vscode-tkn=([^;]*)/.exec(headers.cookie ?? '')?.[1] ?? '';
@@ -48,20 +51,20 @@ function isLetIn({ headers }) {
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
-// With this, the program of the editor host waits to be called instead of starting by itself.
+// This variable makes the editor host export its API instead of starting immediately.
 process.env.CODE_SERVER_PARENT_PID = String(process.pid);
 const { loadCodeWithNls } = await import(pathToFileURL(serverMain).href);
 delete process.env.CODE_SERVER_PARENT_PID;
 const code = await loadCodeWithNls();
 
-/** Settled once the editor host takes requests. */
+/** Resolves when the editor host accepts requests. */
 const editor = Promise.withResolvers();
 const server = createServer(async (request, response) => {
   if (request.method !== 'POST' || request.url !== '/mint-key') {
     (await editor.promise).handleRequest(request, response);
     return;
   }
-  if (isLetIn(request)) response.writeHead(200, { 'cache-control': 'no-store' }).end(readKeyHalf());
+  if (isAuthenticated(request)) response.writeHead(200, { 'cache-control': 'no-store' }).end(readKeyHalf());
   else response.writeHead(403).end();
 });
 server.on('upgrade', async (request, socket) => (await editor.promise).handleUpgrade(request, socket));

@@ -4,9 +4,11 @@ import { type EditorHostName, editorHost, rootDir } from './base.mjs';
 import { findNode } from './node.mjs';
 import { freePort, type OwnedProcess, startOwned, waitUntil } from './processes.ts';
 
+/** Starts and configures the VS Code server that `npm start` and the editor tests use. */
+
 /**
- * Settings for a calm first screen: no trust question, no chat, no side bar at the right, no welcome page, no offer to open
- * the repository that the sample folder lies in, and no word about ports.
+ * Settings that remove distractions at startup: the trust prompt, chat, the secondary side bar, the welcome page, the
+ * offer to open the parent repository, and port notifications.
  */
 export const calmSettings: Readonly<Record<string, unknown>> = {
   'security.workspace.trust.enabled': false,
@@ -14,7 +16,7 @@ export const calmSettings: Readonly<Record<string, unknown>> = {
   'workbench.secondarySideBar.defaultVisibility': 'hidden',
   'workbench.startupEditor': 'none',
   'git.openRepositoryInParentFolders': 'never',
-  // Everything runs on this machine, so a browser on it reaches every port by itself.
+  // Everything runs on this machine, so the browser needs no forwarded ports.
   'remote.autoForwardPorts': false,
   'extensions.autoUpdate': false,
   'extensions.autoCheckUpdates': false,
@@ -22,31 +24,32 @@ export const calmSettings: Readonly<Record<string, unknown>> = {
   'telemetry.telemetryLevel': 'off',
 };
 
-export type SettingsHome = 'User' | 'Machine';
+export type SettingsScope = 'User' | 'Machine';
 
-function settingsFile(dataDir: string, home: SettingsHome): string {
-  return path.join(dataDir, 'data', home, 'settings.json');
+function settingsFile(dataDir: string, scope: SettingsScope): string {
+  return path.join(dataDir, 'data', scope, 'settings.json');
 }
 
-export function hasSettings(dataDir: string, home: SettingsHome): boolean {
-  return existsSync(settingsFile(dataDir, home));
+/** Whether a server data folder already has user or machine settings. */
+export function hasSettings(dataDir: string, scope: SettingsScope): boolean {
+  return existsSync(settingsFile(dataDir, scope));
 }
 
 /**
- * Writes the user or the machine settings of a server data folder; a running workbench takes them over by itself.
- * Settings of machine scope belong to `Machine`, those of application scope work in `User` only.
+ * Writes the user or machine settings of a server data folder. A running workbench reloads them automatically.
+ * Machine-scoped settings belong in `Machine`, and application-scoped settings only work in `User`.
  */
 export function writeSettings(
   dataDir: string,
-  home: SettingsHome,
+  scope: SettingsScope,
   settings: Readonly<Record<string, unknown>>,
 ): void {
-  const file = settingsFile(dataDir, home);
+  const file = settingsFile(dataDir, scope);
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(settings, null, 2)}\n`);
 }
 
-/** The program of an editor host and the Node it runs on. */
+/** Returns the entry point of an editor host and the Node executable that runs it. */
 function programOf(name: EditorHostName | undefined): { node: string; serverMain: string } {
   const host = editorHost(name);
   const node = host.nodeMajor === 24 ? process.execPath : findNode(host.nodeMajor);
@@ -56,15 +59,15 @@ function programOf(name: EditorHostName | undefined): { node: string; serverMain
 }
 
 export interface EditorServerOptions {
-  /** Which editor host; the newest one when left out. */
+  /** The editor host to start. Defaults to the newest. */
   readonly host?: EditorHostName;
-  /** Extensions, settings and logs live here. */
+  /** The folder for extensions, settings and logs. */
   readonly dataDir: string;
-  /** 0 or nothing: a free one. */
+  /** Defaults to a free port, as does 0. */
   readonly port?: number;
-  /** File with the connection token, readable by its owner only. Without it the server asks for no token. */
+  /** A file with the connection token, readable only by its owner. Without it, the server requires no token. */
   readonly tokenFile?: string;
-  /** How long a window whose browser went away without a word is kept, seconds; the editor's three hours when left out. */
+  /** How many seconds a window is kept after its browser disconnects unexpectedly. Defaults to three hours. */
   readonly reconnectWithinS?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
@@ -78,13 +81,13 @@ export interface EditorServer {
   readonly stop: () => Promise<void>;
 }
 
-/** Variables by which an editor around us would make the server believe it runs inside that editor. */
+/** Unsets the variables that would make the server behave as if it ran inside the user's editor. */
 function neutralEditorEnv(): Record<string, undefined> {
   const names = Object.keys(process.env).filter((name) => /^(VSCODE_|ELECTRON_)/.test(name));
   return Object.fromEntries([...names, 'NODE_OPTIONS', 'BROWSER'].map((name) => [name, undefined]));
 }
 
-/** Starts the editor host on loopback and resolves when it answers. */
+/** Starts the editor host on the loopback interface and resolves when it responds. */
 export async function startEditorServer(options: EditorServerOptions): Promise<EditorServer> {
   const port = options.port || (await freePort());
   const origin = `http://127.0.0.1:${port}`;
@@ -111,15 +114,15 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
     ],
     { env: { ...neutralEditorEnv(), ...options.env } },
   );
-  let ended = false;
+  let hasExited = false;
   void owned.exited.then(() => {
-    ended = true;
+    hasExited = true;
   });
   try {
     await waitUntil(
       `the editor host on ${origin}`,
       async () => {
-        if (ended) {
+        if (hasExited) {
           return true;
         }
         const reply = await fetch(`${origin}/version`, { signal: AbortSignal.timeout(5_000) });
@@ -127,8 +130,8 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
       },
       60_000,
     );
-    if (ended) {
-      throw new Error(`The editor host ended at once.\n${owned.output().trim()}`);
+    if (hasExited) {
+      throw new Error(`The editor host exited immediately.\n${owned.output().trim()}`);
     }
   } catch (error) {
     await owned.stop();
@@ -158,6 +161,6 @@ export async function installVsix(dataDir: string, vsixFile: string, host?: Edit
   clearTimeout(deadline);
   await owned.stop();
   if (code !== 0) {
-    throw new Error(`Installing ${path.basename(vsixFile)} did not work.\n${owned.output().trim()}`);
+    throw new Error(`Could not install ${path.basename(vsixFile)}.\n${owned.output().trim()}`);
   }
 }

@@ -1,5 +1,7 @@
 import path from 'node:path';
 
+/** The rules for which layers and folders may import each other. */
+
 /** One import statement. Paths are relative to the repository and use `/`. */
 export interface Import {
   readonly file: string;
@@ -71,10 +73,10 @@ function violationOf({ file, target }: Import): string[] {
 function cyclesIn(folder: string, imports: readonly Import[]): string[] {
   const partOf = (file: string): string => file.slice(folder.length).split('/')[0] ?? '';
   const edges = new Map<string, Map<string, Import>>();
-  for (const one of imports) {
-    if (!one.file.startsWith(folder) || !one.target.startsWith(folder)) continue;
-    const [from, to] = [partOf(one.file), partOf(one.target)];
-    if (from !== to) edges.set(from, (edges.get(from) ?? new Map<string, Import>()).set(to, one));
+  for (const statement of imports) {
+    if (!statement.file.startsWith(folder) || !statement.target.startsWith(folder)) continue;
+    const [from, to] = [partOf(statement.file), partOf(statement.target)];
+    if (from !== to) edges.set(from, (edges.get(from) ?? new Map<string, Import>()).set(to, statement));
   }
   const cycles: string[] = [];
   const finished = new Set<string>();
@@ -86,7 +88,7 @@ function cyclesIn(folder: string, imports: readonly Import[]): string[] {
       cycles.push(`Parts of ${folder} depend on each other:${steps.join('')}`);
       return;
     }
-    for (const [next, one] of edges.get(part) ?? []) visit(next, [...trail, one]);
+    for (const [next, statement] of edges.get(part) ?? []) visit(next, [...trail, statement]);
     finished.add(part);
   };
   for (const part of edges.keys()) visit(part, []);

@@ -1,13 +1,13 @@
-// Compares what a lock file asks for with what npm wrote down as installed. Its exit code does not say: when the
-// network fails, optional packages are left out silently, and npm 10 may end with success and nothing installed.
+// Compares a lock file with the packages that npm recorded as installed. npm's exit code is not reliable: after a
+// network failure it silently skips optional packages, and npm 10 can succeed without installing anything.
 
 function thisMachine() {
   const isGlibc = Boolean(process.report?.getReport().header.glibcVersionRuntime);
   return { os: process.platform, cpu: process.arch, libc: isGlibc ? 'glibc' : 'musl' };
 }
 
-/** An optional package that brings a program for this machine, without which the package that names it does not work. */
-function isMadeFor(entry, machine) {
+/** Whether an optional package contains the binary for this platform, which its parent package cannot run without. */
+function isPlatformBinary(entry, machine) {
   return (
     entry.cpu?.includes(machine.cpu) === true &&
     (entry.os?.includes(machine.os) ?? true) &&
@@ -15,13 +15,16 @@ function isMadeFor(entry, machine) {
   );
 }
 
-/** Whether `installed` holds every package of `wanted` (both by path, as in lock files) that this machine needs. */
+/**
+ * Whether `installed` contains every package of `wanted` that this machine needs. Both are keyed by path, as in lock
+ * files.
+ */
 export function hasLockedPackages(wanted, installed, machine = thisMachine()) {
   return Object.entries(wanted).every(([name, entry]) => {
     const found = installed?.[name];
     return (
       name === '' ||
-      (found ? found.version === entry.version : entry.optional === true && !isMadeFor(entry, machine))
+      (found ? found.version === entry.version : entry.optional === true && !isPlatformBinary(entry, machine))
     );
   });
 }

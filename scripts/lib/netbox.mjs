@@ -1,4 +1,5 @@
-// A real NetBox with its plugin, for tests that start one of their own; no service is installed. Plain JavaScript for Node 20.
+// Installs NetBox and its plugin for tests that start their own instance, without a system service. Plain JavaScript
+// for Node 20.
 import { spawnSync } from 'node:child_process';
 import {
   existsSync,
@@ -12,34 +13,34 @@ import {
 import path from 'node:path';
 import { cacheDir, runStep, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
-import { makePartDir, putInPlace } from './partDir.mjs';
+import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
-/** Versions that fit together. */
+/** These versions are compatible with each other. */
 export const netboxVersion = '4.7.3';
 export const pluginVersion = '0.0.29.post6';
 const packages = [`netbox==${netboxVersion}`, `netbox-proxbox==${pluginVersion}`, 'gunicorn'];
 
 export const netboxDir = path.join(cacheDir, 'netbox');
 const venvDir = path.join(netboxDir, 'venv');
-/** Written last, with what was installed. */
+/** Written last, and lists the installed packages. */
 const stampFile = path.join(venvDir, 'complete.txt');
 const pythonDir = path.join(cacheDir, 'python');
-const ownRedis = path.join(netboxDir, 'redis-server');
+const localRedis = path.join(netboxDir, 'redis-server');
 
-/** Folder with `netbox` and `gunicorn`, once they are installed. */
+/** Returns the folder with `netbox` and `gunicorn`, if they are installed. */
 export function findNetBox() {
-  const isWhole = existsSync(stampFile) && readFileSync(stampFile, 'utf8') === packages.join(' ');
-  return isWhole ? path.join(venvDir, 'bin') : undefined;
+  const isComplete = existsSync(stampFile) && readFileSync(stampFile, 'utf8') === packages.join(' ');
+  return isComplete ? path.join(venvDir, 'bin') : undefined;
 }
 
-/** A server for NetBox's queues: an installed one, or that of set-up. */
+/** Returns a Redis or Valkey server for NetBox's queues: the system's, or the one that setup installed. */
 export function findRedis() {
-  return ['redis-server', 'valkey-server', ownRedis].find(
+  return ['redis-server', 'valkey-server', localRedis].find(
     (name) => spawnSync(name, ['--version']).status === 0,
   );
 }
 
-/** A Python that NetBox runs on, and that can make an environment for it. */
+/** Returns a Python that NetBox supports and that can create a virtual environment. */
 function findPython() {
   const root = spawnSync('pyenv', ['root'], { encoding: 'utf8' }).stdout?.trim();
   const versions = path.join(root ?? '', 'versions');
@@ -56,36 +57,36 @@ function findPython() {
 
 async function setUpPython() {
   if (findPython() === undefined && findMicromamba()) {
-    const partDir = makePartDir(pythonDir);
-    const prefix = { dir: path.join(partDir, 'conda'), finalDir: path.join(pythonDir, 'conda') };
+    const stagingDir = createStagingDir(pythonDir);
+    const prefix = { dir: path.join(stagingDir, 'conda'), finalDir: path.join(pythonDir, 'conda') };
     await installFromCondaForge('Python from conda-forge', prefix, ['python=3.12']);
-    putInPlace(partDir, pythonDir);
+    commitStagingDir(stagingDir, pythonDir);
   }
   const python = findPython();
   if (python === undefined) {
     throw new SetupError(
-      'Missing on this machine: Python 3.12 or later with venv. Install it, or name a NetBox that tests may empty: PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"',
+      'Python 3.12 or later with venv was not found. Install it, or specify a NetBox whose data the tests may delete: PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"',
     );
   }
   return python;
 }
 
-/** Debian packages that {@link setUpNetBox} builds on. */
+/** Returns the Debian packages that {@link setUpNetBox} requires. */
 export function netboxPackages() {
   return [
     ...(findRedis() === undefined ? ['redis-tools'] : []),
-    // Its driver for PostgreSQL is compiled.
+    // NetBox's PostgreSQL driver is compiled from source.
     ...(findNetBox() === undefined ? ['libpq-dev', 'g++'] : []),
   ];
 }
 
-/** Installs NetBox from PyPI, with a Python and a Redis where the machine has none. */
+/** Installs NetBox from PyPI, and Python and Redis if they are missing. */
 export async function setUpNetBox() {
   mkdirSync(netboxDir, { recursive: true });
   if (findRedis() === undefined) {
-    // Debian's package redis-server is this link and a service, which is not wanted.
-    rmSync(ownRedis, { force: true });
-    symlinkSync('/usr/bin/redis-check-rdb', ownRedis);
+    // Debian's redis-server package only adds this link and an unwanted service.
+    rmSync(localRedis, { force: true });
+    symlinkSync('/usr/bin/redis-check-rdb', localRedis);
   }
   if (findNetBox() !== undefined) return;
   await runStep('Python environment', await setUpPython(), ['-m', 'venv', '--clear', venvDir]);

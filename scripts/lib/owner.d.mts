@@ -5,4 +5,4 @@ export interface Owner {
 }
 export function writeOwner(file: string, marker: string): void;
 export function readOwner(file: string): Owner | undefined;
-export function endRemainsOf(owner: Owner): Promise<void>;
+export function killLeftoverProcesses(owner: Owner): Promise<void>;

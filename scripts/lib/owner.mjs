@@ -1,15 +1,15 @@
-// Who holds something of this checkout (a lock, a data folder), told by a file in it. Ids of processes are given anew,
-// after a restart of the machine or of a container soon to somebody else; so the file also says when its process began.
+// Records in a file which process owns a lock or a data folder. PIDs are reused, especially after a machine or
+// container restarts, so the file also contains the process's start time.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findMarkedProcesses, signalAll, startOfProcess } from './marked.mjs';
+import { findMarkedProcesses, processStartTime, signalAll } from './processMarker.mjs';
 
-/** Names this process as the owner. `marker` is what the processes that it starts carry. */
+/** Records this process as the owner. `marker` identifies the processes that it starts. */
 export function writeOwner(file, marker) {
-  writeFileSync(file, JSON.stringify({ pid: process.pid, start: startOfProcess(process.pid), marker }));
+  writeFileSync(file, JSON.stringify({ pid: process.pid, start: processStartTime(process.pid), marker }));
 }
 
-/** The owner that the file names, or undefined while it names none. */
+/** Returns the recorded owner, or undefined if the file is missing or incomplete. */
 export function readOwner(file) {
   try {
     const { pid, start, marker } = JSON.parse(readFileSync(file, 'utf8'));
@@ -27,11 +27,11 @@ function isAlive(pid, start) {
       return false;
     }
   }
-  return startOfProcess(pid) === start;
+  return processStartTime(pid) === start;
 }
 
-/** Ends what an owner left behind that was killed: it would go on writing where the next owner writes. */
-export async function endRemainsOf({ marker }) {
+/** Kills the processes that a killed owner left behind, which would otherwise keep writing to the same files. */
+export async function killLeftoverProcesses({ marker }) {
   for (let left = findMarkedProcesses(marker); left.length > 0; left = findMarkedProcesses(marker)) {
     signalAll(left, 'SIGKILL');
     await delay(50);

@@ -1,5 +1,5 @@
-// PostgreSQL's programs, for tests that start a server of their own; no service is installed. Plain JavaScript for Node 20:
-// set-up runs this before anything is installed.
+// Installs the PostgreSQL programs for tests that start their own server, without a system service. Plain JavaScript
+// for Node 20, because setup runs it before anything is installed.
 import {
   chmodSync,
   existsSync,
@@ -14,18 +14,18 @@ import path from 'node:path';
 import { announce, cacheDir, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
 import { findPackagesToInstall, hasCommand, unpackPackages } from './debianPackages.mjs';
-import { adviceWithoutApt } from './otherPackages.mjs';
-import { makePartDir, putInPlace } from './partDir.mjs';
+import { manualInstallInstructions } from './distributionPackages.mjs';
+import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const postgresDir = path.join(cacheDir, 'postgres');
 
-/** Whether somebody else than the owner may enter this folder and all around it. */
+/** Whether other users can enter this folder and all of its parents. */
 export function isOpenToAll(folder) {
-  const around = path.dirname(folder);
-  return (statSync(folder).mode & 0o001) !== 0 && (around === folder || isOpenToAll(around));
+  const parent = path.dirname(folder);
+  return (statSync(folder).mode & 0o001) !== 0 && (parent === folder || isOpenToAll(parent));
 }
 
-/** Folders of programs of Debian's packages that are installed below `root`, newest version first. */
+/** Returns the bin folders of Debian's PostgreSQL packages under `root`, newest version first. */
 function debianBins(root) {
   const folder = path.join(root, 'usr', 'lib', 'postgresql');
   return (existsSync(folder) ? readdirSync(folder) : [])
@@ -34,7 +34,10 @@ function debianBins(root) {
     .map((name) => path.join(folder, name, 'bin'));
 }
 
-/** Folder with `initdb` and `postgres`: the one PROXBOX_POSTGRES_BIN names, an installed one, or the one of set-up. */
+/**
+ * Returns the folder with `initdb` and `postgres`: PROXBOX_POSTGRES_BIN, the system's, or the one that setup
+ * installed.
+ */
 export function findPostgres() {
   const suffix = process.platform === 'win32' ? '.exe' : '';
   return [
@@ -49,26 +52,27 @@ export function findPostgres() {
 }
 
 /**
- * Unpacks Debian's server with the libraries that this machine lacks, and puts programs in `bin` that find them. It goes
- * without LLVM, which is larger than all the rest and makes only long queries faster.
+ * Unpacks Debian's server with its missing libraries, and writes wrappers to `bin` that set the library path. It
+ * skips LLVM, which is larger than everything else and only speeds up long queries.
  */
-export async function unpackDebianPostgres(partDir) {
+export async function unpackDebianPostgres(stagingDir) {
   const names = await findPackagesToInstall('postgresql');
   const server = names.find((name) => /^postgresql-\d+$/.test(name));
-  if (server === undefined) throw new SetupError(`apt-get knows no server in ${names.join(' ')}.`);
+  if (server === undefined)
+    throw new SetupError(`No PostgreSQL server was found among these packages: ${names.join(' ')}.`);
   const libraryPackages = names.filter((name) => /^lib(?!llvm)/.test(name));
-  await unpackPackages([server, server.replace('-', '-client-'), ...libraryPackages], partDir);
-  const [folder] = debianBins(partDir);
+  await unpackPackages([server, server.replace('-', '-client-'), ...libraryPackages], stagingDir);
+  const [folder] = debianBins(stagingDir);
   rmSync(path.join(folder, '..', 'lib', 'llvmjit.so'), { force: true });
-  const libraries = readdirSync(path.join(partDir, 'usr', 'lib'))
+  const libraries = readdirSync(path.join(stagingDir, 'usr', 'lib'))
     .filter((name) => name.includes('-linux-'))
     .map((name) => `$home/usr/lib/${name}`)
     .join(':');
-  const bin = path.join(partDir, 'bin');
+  const bin = path.join(stagingDir, 'bin');
   mkdirSync(bin);
   for (const name of readdirSync(folder)) {
     const file = path.join(bin, name);
-    const program = path.join(path.relative(partDir, folder), name);
+    const program = path.join(path.relative(stagingDir, folder), name);
     writeFileSync(
       file,
       `#!/bin/sh
@@ -81,27 +85,27 @@ exec "$home/${program}" "$@"
   }
 }
 
-/** These programs find their files at this path only. */
-async function takeFromCondaForge(partDir) {
-  const prefix = { dir: path.join(partDir, 'conda'), finalDir: path.join(postgresDir, 'conda') };
+/** Installs PostgreSQL from conda-forge. These programs only work at their final path. */
+async function stageFromCondaForge(stagingDir) {
+  const prefix = { dir: path.join(stagingDir, 'conda'), finalDir: path.join(postgresDir, 'conda') };
   await installFromCondaForge('PostgreSQL from conda-forge', prefix, ['postgresql']);
-  symlinkSync(path.join('conda', 'bin'), path.join(partDir, 'bin'));
+  symlinkSync(path.join('conda', 'bin'), path.join(stagingDir, 'bin'));
 }
 
-/** Sets up PostgreSQL's programs where the machine has none: Debian's, else those of conda-forge. */
+/** Installs the PostgreSQL programs if they are missing: from Debian, or else from conda-forge. */
 export async function setUpPostgres() {
   if (findPostgres()) return;
-  // For root, tests run the server as somebody else, and copy it when that one cannot enter this checkout.
+  // As root, tests run the server as another user, and copy the programs if that user cannot access this checkout.
   const isReachable = process.getuid?.() !== 0 || isOpenToAll(cacheDir);
-  const ways = [
+  const installers = [
     ...(hasCommand('apt-get') ? [unpackDebianPostgres] : []),
-    ...(findMicromamba() && isReachable ? [takeFromCondaForge] : []),
+    ...(findMicromamba() && isReachable ? [stageFromCondaForge] : []),
   ];
-  for (const take of ways) {
-    const partDir = makePartDir(postgresDir);
+  for (const install of installers) {
+    const stagingDir = createStagingDir(postgresDir);
     try {
-      await take(partDir);
-      putInPlace(partDir, postgresDir);
+      await install(stagingDir);
+      commitStagingDir(stagingDir, postgresDir);
       return;
     } catch (error) {
       announce(`setup: ${error.message}`);
@@ -109,7 +113,7 @@ export async function setUpPostgres() {
   }
   throw new SetupError(
     hasCommand('apt-get')
-      ? 'Missing on this machine: PostgreSQL. Install the Debian package postgresql, or name the folder with initdb and postgres in PROXBOX_POSTGRES_BIN, then run the command again.'
-      : adviceWithoutApt(['postgresql'], hasCommand),
+      ? 'PostgreSQL was not found. Install the Debian package postgresql, or set PROXBOX_POSTGRES_BIN to the folder with initdb and postgres, then try again.'
+      : manualInstallInstructions(['postgresql'], hasCommand),
   );
 }

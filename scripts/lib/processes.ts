@@ -1,35 +1,37 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findMarkedProcesses, markerName, nestedMarker, signalAll } from './marked.mjs';
+import { findMarkedProcesses, markerName, nestedMarker, signalAll } from './processMarker.mjs';
 
-/** Marks this process's children; nested below the marker of the run that started this process. */
+/** Starts child processes that cannot outlive this one, and provides helpers for waiting on them. */
+
+/** The marker of this process's children, nested under the marker of the run that started this process. */
 export const ownMarker = nestedMarker();
 
 export interface OwnedProcess {
   readonly child: ChildProcess;
-  /** Everything it wrote on stdout and stderr; the last 200 kB. */
+  /** Returns the last 200 kB of stdout and stderr. */
   readonly output: () => string;
-  /** Resolves with the exit code (null: ended by a signal) when the process itself ends. */
+  /** Resolves with the exit code when the process exits, or with null if a signal killed it. */
   readonly exited: Promise<number | null>;
-  /** Asks it to end, waits up to `graceMs` and then kills it with everything it started. Safe to call twice. */
+  /** Sends SIGTERM, waits up to `graceMs`, then kills the process and its descendants. Safe to call twice. */
   readonly stop: (graceMs?: number) => Promise<void>;
-  /** Processes of it that still live. */
+  /** Returns the PIDs of the process and its descendants that are still running. */
   readonly survivors: () => number[];
 }
 
 export interface OwnedProcessOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Called with each piece of output. */
+  /** Called with each chunk of output. */
   readonly onOutput?: (text: string, stream: 'stdout' | 'stderr') => void;
   /** Gives the child the terminal instead of collecting its output. */
   readonly inherit?: boolean;
-  /** Runs it as somebody else; only root may. */
+  /** Runs the process as another user. Requires root. */
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
-const living = new Set<() => void>();
+const killCallbacks = new Set<() => void>();
 let cleansUpOnExit = false;
 
 function cleanUpOnExit(): void {
@@ -38,20 +40,20 @@ function cleanUpOnExit(): void {
   }
   cleansUpOnExit = true;
   process.on('exit', () => {
-    for (const kill of living) {
+    for (const kill of killCallbacks) {
       kill();
     }
     signalAll(findMarkedProcesses(ownMarker), 'SIGKILL');
   });
 }
 
-/** Marks what other libraries start from this process (a browser), so that it ends with this process at the latest. */
+/** Marks processes that libraries start, such as a browser, so that they are killed when this process exits. */
 export function markOwnChildren(): void {
   process.env[markerName] = ownMarker;
   cleanUpOnExit();
 }
 
-/** Starts a process that cannot outlive this one: it ends by `stop`, or when this process exits. */
+/** Starts a process that is killed by `stop` or when this process exits. */
 export function startOwned(
   command: string,
   args: readonly string[],
@@ -78,7 +80,7 @@ export function startOwned(
     return [...new Set([...self, ...findMarkedProcesses(marker)])];
   };
   const kill = (): void => signalAll(survivors(), 'SIGKILL');
-  living.add(kill);
+  killCallbacks.add(kill);
   const exited = new Promise<number | null>((resolve) => {
     child.once('error', (error) => {
       output += `\n${error.message}`;
@@ -100,12 +102,12 @@ export function startOwned(
       kill();
       await delay(50);
     }
-    living.delete(kill);
+    killCallbacks.delete(kill);
   };
   return { child, output: () => output, exited, stop, survivors };
 }
 
-/** A port on loopback that was free a moment ago: the preferred one if it can be had. */
+/** Returns a loopback port that was free a moment ago, using the preferred one if it is available. */
 export async function freePort(preferred = 0): Promise<number> {
   const server = createServer();
   const isListening = await new Promise<boolean>((resolve, reject) => {
@@ -116,12 +118,12 @@ export async function freePort(preferred = 0): Promise<number> {
   const address = server.address();
   await new Promise<void>((resolve) => server.close(() => resolve()));
   if (typeof address !== 'object' || address === null) {
-    throw new Error('No free port on loopback.');
+    throw new Error('No free loopback port was found.');
   }
   return address.port;
 }
 
-/** Waits until `condition` gives something truthy. Its own failure is the reason given when the deadline passes. */
+/** Waits until `condition` returns a truthy value. On timeout, the error includes the last exception that it threw. */
 export async function waitUntil<T>(
   what: string,
   condition: () => Promise<T> | T,
@@ -140,7 +142,7 @@ export async function waitUntil<T>(
       reason = ` ${error instanceof Error ? error.message : String(error)}`;
     }
     if (performance.now() - startedAt > deadlineMs) {
-      throw new Error(`Waited ${Math.round(deadlineMs / 1000)} s in vain for ${what}.${reason}`);
+      throw new Error(`Timed out after ${Math.round(deadlineMs / 1000)}s waiting for ${what}.${reason}`);
     }
     await delay(intervalMs);
   }

@@ -1,18 +1,18 @@
-// Proxies with TLS, with which the examples of the manual are tried.
+// Installs the TLS proxies against which the examples in the manual are tested.
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
 import { unpackPackages } from './debianPackages.mjs';
-import { makePartDir, putInPlace } from './partDir.mjs';
+import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const proxiesDir = path.join(cacheDir, 'proxies');
 const proxies = ['nginx', 'caddy'];
 
-/** The program of this name: an installed one, or that of set-up. */
+/** Returns the path of a proxy: the system's, or the one that setup installed. */
 export function findProxy(name) {
   const folders = [
     ...(process.env.PATH ?? '').split(path.delimiter),
-    // Not in everybody's path.
+    // Not on the PATH of regular users.
     '/usr/sbin',
     path.join(proxiesDir, 'usr', 'sbin'),
     path.join(proxiesDir, 'usr', 'bin'),
@@ -23,19 +23,19 @@ export function findProxy(name) {
     .find((file) => existsSync(file));
 }
 
-/** Unpacks what is missing from Debian's packages: an installed proxy is started as a service and takes port 80. */
+/** Unpacks the missing proxies from Debian packages. Installing them would start a service on port 80. */
 export async function setUpProxies() {
   const missing = proxies.filter((name) => findProxy(name) === undefined);
   if (missing.length === 0) {
     return;
   }
-  const partDir = makePartDir(proxiesDir);
+  const stagingDir = createStagingDir(proxiesDir);
   try {
-    await unpackPackages(missing, partDir);
+    await unpackPackages(missing, stagingDir);
   } catch (error) {
     throw new SetupError(
-      `Missing on this machine: ${missing.join(' ')}. Install them by hand, then run the command again. (${error.message})`,
+      `Could not set up ${missing.join(' ')}. Install them manually, then try again. (${error.message})`,
     );
   }
-  putInPlace(partDir, proxiesDir);
+  commitStagingDir(stagingDir, proxiesDir);
 }

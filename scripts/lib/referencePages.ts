@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+/** Generates the reference pages of the manual from the extension's manifest and the programs' help. */
+
 interface Setting {
   readonly default?: unknown;
   readonly description?: string;

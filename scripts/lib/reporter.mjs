@@ -1,5 +1,5 @@
-// A mocha reporter that writes one JSON line per event to the file named by PROXBOX_TEST_REPORT. The suites run in
-// different places (plain Node, an extension host, a browser's driver); the runner reads all of them the same way.
+// A mocha reporter that writes one JSON line per event to the file in PROXBOX_TEST_REPORT. This lets the runner read
+// all suites the same way, whether they run in Node, an extension host or a browser driver.
 import { appendFileSync } from 'node:fs';
 import Mocha from 'mocha';
 
@@ -28,7 +28,7 @@ export default class JsonLinesReporter {
   constructor(runner) {
     const file = process.env.PROXBOX_TEST_REPORT;
     if (!file) {
-      throw new Error('PROXBOX_TEST_REPORT names no file to report to.');
+      throw new Error('PROXBOX_TEST_REPORT is not set.');
     }
     Mocha.reporters.Base.useColors = false;
     const write = (event) => appendFileSync(file, `${JSON.stringify(event)}\n`);
@@ -39,7 +39,7 @@ export default class JsonLinesReporter {
     runner.on(EVENT_TEST_FAIL, (test, error) =>
       write({ kind: 'fail', ...of(test), ...describeError(error) }),
     );
-    // Outermost suites are timed, because the durations of tests leave out their hooks.
+    // Time the outermost suites, because test durations exclude hooks.
     let startedAt = 0;
     runner.on(EVENT_SUITE_BEGIN, (suite) => {
       if (suite.parent?.root) startedAt = performance.now();

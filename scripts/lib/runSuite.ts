@@ -6,6 +6,8 @@ import { rootDir, secondsSince } from './base.mjs';
 import { saveDurations, splitByDuration } from './fileDurations.ts';
 import { startOwned } from './processes.ts';
 
+/** Defines the test suites, runs one of them, and collects its results. */
+
 /** One line of a suite's report; written by lib/reporter.mjs. */
 type ReportEvent =
   | { readonly kind: 'begin'; readonly total: number }
@@ -22,12 +24,12 @@ type ReportEvent =
   | { readonly kind: 'end' };
 
 interface Suite {
-  /** A folder or one file for mocha, shared by two processes unless they are serial, or a program that runs mocha somewhere else. */
+  /** A folder or file for mocha, split over two processes unless serial, or a program that runs mocha elsewhere. */
   readonly run:
     | { readonly files: string; readonly timeoutMs?: number; readonly isSerial?: boolean }
     | { readonly program: string; readonly args?: readonly string[] };
   readonly deadlineMs: number;
-  /** Lists each test while it runs: for suites that take long. */
+  /** Prints each test as it passes. Used for long suites. */
   readonly listsTests?: boolean;
   /** Time to clean up after an interruption, before the suite is killed. */
   readonly stopGraceMs?: number;
@@ -70,18 +72,18 @@ const suites: Readonly<Record<string, Suite>> = {
 
 export interface SuiteOptions {
   /** Options for mocha and names of test files. */
-  readonly passedOn: readonly string[];
-  /** Lists each test also where a suite usually lists only what failed. */
+  readonly mochaArgs: readonly string[];
+  /** Prints each test, even in suites that normally print only failures. */
   readonly listsTests: boolean;
-  /** Takes whole lines. */
-  readonly say: (text: string) => void;
+  /** Prints one or more complete lines. */
+  readonly print: (text: string) => void;
   /** Receives the report of each failed test. */
   readonly onFailure: (report: string) => void;
-  /** Ends the suite before its time. */
+  /** Aborts the suite. */
   readonly signal: AbortSignal;
 }
 
-/** How long a suite may take to end by itself after its last test. */
+/** How long a suite may take to exit after its last test. */
 const endGraceMs = 20_000;
 
 export interface Counts {
@@ -102,12 +104,12 @@ function listTestFiles(folder: string): string[] {
   }
 }
 
-/** What is run at the same time; nothing where there are no tests. */
-function commandsOf(suite: Suite, passedOn: readonly string[]): string[][] {
+/** Returns the commands that run a suite in parallel; none if it has no tests. */
+function commandsOf(suite: Suite, mochaArgs: readonly string[]): string[][] {
   if ('program' in suite.run) {
-    return [[path.join(rootDir, suite.run.program), ...(suite.run.args ?? []), ...passedOn]];
+    return [[path.join(rootDir, suite.run.program), ...(suite.run.args ?? []), ...mochaArgs]];
   }
-  const namedFiles = passedOn.filter((arg) => arg.endsWith('.ts'));
+  const namedFiles = mochaArgs.filter((arg) => arg.endsWith('.ts'));
   const files = namedFiles.length > 0 ? [] : listTestFiles(suite.run.files);
   if (files.length + namedFiles.length === 0) {
     return [];
@@ -118,11 +120,11 @@ function commandsOf(suite: Suite, passedOn: readonly string[]): string[][] {
     path.join(rootDir, 'scripts', 'lib', 'reporter.mjs'),
     '--forbid-only',
     ...(suite.run.timeoutMs ? ['--timeout', String(suite.run.timeoutMs)] : []),
-    ...passedOn,
+    ...mochaArgs,
   ];
-  // With options such as --grep, half of the files may hold no test.
-  const isWhole = suite.run.isSerial || passedOn.length > 0 || files.length < 2;
-  const parts = isWhole ? [files] : splitByDuration(files);
+  // With options such as --grep, one half of the files may contain no matching test.
+  const isSingleProcess = suite.run.isSerial || mochaArgs.length > 0 || files.length < 2;
+  const parts = isSingleProcess ? [files] : splitByDuration(files);
   return parts.map((part) => [...command, ...part]);
 }
 
@@ -140,7 +142,7 @@ function describeFailure(event: Extract<ReportEvent, { kind: 'fail' }>): string 
   ].join('\n');
 }
 
-/** Reads what a suite has reported since the last call. */
+/** Returns a function that reads the events that were reported since its last call. */
 function createReportReader(file: string): () => ReportEvent[] {
   let offset = 0;
   return () => {
@@ -160,57 +162,57 @@ function createReportReader(file: string): () => ReportEvent[] {
   };
 }
 
-/** Hands a program's output on in whole lines. */
-function byLines(say: (text: string) => void): {
-  readonly take: (text: string) => void;
+/** Buffers a program's output and forwards it in complete lines. */
+function lineBuffer(print: (text: string) => void): {
+  readonly write: (text: string) => void;
   readonly end: () => void;
 } {
   let rest = '';
   return {
-    take: (text) => {
+    write: (text) => {
       const end = text.lastIndexOf('\n');
       if (end < 0) {
         rest += text;
         return;
       }
-      say(rest + text.slice(0, end));
+      print(rest + text.slice(0, end));
       rest = text.slice(end + 1);
     },
     end: () => {
-      if (rest) say(rest);
+      if (rest) print(rest);
       rest = '';
     },
   };
 }
 
-/** Runs one suite in processes of its own and counts what they report. */
+/** Runs one suite in separate processes and counts the results. */
 export async function runSuite(name: string, options: SuiteOptions): Promise<Counts> {
-  const { say } = options;
+  const { print } = options;
   const suite = suites[name];
-  const commands = suite === undefined ? [] : commandsOf(suite, options.passedOn);
+  const commands = suite === undefined ? [] : commandsOf(suite, options.mochaArgs);
   if (suite === undefined || commands.length === 0) {
-    say(`${name}: no tests found, which counts as a failure`);
+    print(`${name}: no tests found, which counts as a failure`);
     return { passed: 0, failed: 1, skipped: 0 };
   }
   const startedAt = performance.now();
-  say(`${name} …`);
+  print(`${name} …`);
   const parts = await Promise.all(commands.map((command) => runCommand(name, suite, command, options)));
   const sum = (count: keyof Counts): number => parts.reduce((total, part) => total + part[count], 0);
   const counts: Counts = { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
-  say(
+  print(
     `${name}: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped (${secondsSince(startedAt)})`,
   );
   return counts;
 }
 
-/** Runs one process of a suite and counts what it reports; whatever keeps it from reporting counts as a failure. */
+/** Runs one process of a suite and counts the results. A missing or incomplete report counts as a failure. */
 async function runCommand(
   name: string,
   suite: Suite,
   command: readonly string[],
   options: SuiteOptions,
 ): Promise<Counts> {
-  const { say, signal } = options;
+  const { print, signal } = options;
   const counts: Counts = { passed: 0, failed: 0, skipped: 0 };
   const startedAt = performance.now();
   const deadlineMs = Number(process.env.PROXBOX_SUITE_DEADLINE_MS) || suite.deadlineMs;
@@ -219,22 +221,22 @@ async function runCommand(
   const readReport = createReportReader(reportFile);
   const durations: Record<string, number> = {};
   let endedAt: number | undefined;
-  const takeIn = (): void => {
+  const processReport = (): void => {
     for (const event of readReport()) {
       switch (event.kind) {
         case 'pass':
           counts.passed++;
           if (suite.listsTests || options.listsTests) {
-            say(`  ✔ ${event.title} (${Math.round(event.durationMs)} ms)`);
+            print(`  ✔ ${event.title} (${Math.round(event.durationMs)} ms)`);
           }
           break;
         case 'pending':
           counts.skipped++;
-          say(`  - ${event.title} (skipped)`);
+          print(`  - ${event.title} (skipped)`);
           break;
         case 'fail':
           counts.failed++;
-          say(describeFailure(event));
+          print(describeFailure(event));
           options.onFailure(describeFailure(event));
           break;
         case 'timed': {
@@ -250,7 +252,7 @@ async function runCommand(
       }
     }
   };
-  const output = { stdout: byLines(say), stderr: byLines(say) };
+  const output = { stdout: lineBuffer(print), stderr: lineBuffer(print) };
   const owned = startOwned(process.execPath, command, {
     cwd: rootDir,
     env: {
@@ -259,7 +261,7 @@ async function runCommand(
       NODE_OPTIONS: undefined,
       FORCE_COLOR: undefined,
     },
-    onOutput: (text, stream) => output[stream].take(text),
+    onOutput: (text, stream) => output[stream].write(text),
   });
   let exit: { readonly code: number | null } | undefined;
   void owned.exited.then((code) => {
@@ -267,13 +269,13 @@ async function runCommand(
   });
   let problem: string | undefined;
   while (!exit && !signal.aborted) {
-    takeIn();
+    processReport();
     if (performance.now() - startedAt > deadlineMs) {
-      problem = `did not end within ${Math.round(deadlineMs / 1000)} s and was stopped`;
+      problem = `timed out after ${Math.round(deadlineMs / 1000)}s`;
       break;
     }
     if (endedAt !== undefined && performance.now() - endedAt > endGraceMs) {
-      problem = 'ran its last test but did not end by itself: something is still open';
+      problem = 'did not exit after its last test; a handle is still open';
       break;
     }
     await delay(100);
@@ -281,23 +283,23 @@ async function runCommand(
   await owned.stop(suite.stopGraceMs);
   output.stdout.end();
   output.stderr.end();
-  takeIn();
+  processReport();
   rmSync(folder, { recursive: true, force: true });
   if (!problem && !signal.aborted) {
     if (exit && exit.code !== 0 && counts.failed === 0) {
-      problem = `ended with ${exit.code ?? 'a signal'} although no test failed`;
+      problem = `exited with ${exit.code ?? 'a signal'} although no test failed`;
     } else if (endedAt === undefined) {
-      problem = 'ended before its report was complete';
+      problem = 'exited before its report was complete';
     } else if (counts.passed + counts.failed === 0) {
-      problem = 'ran no test, which counts as a failure';
+      problem = 'ran no tests, which counts as a failure';
     }
   }
-  // Options such as --grep leave out tests, and a failure may be a timeout.
-  const isComplete = !problem && counts.failed === 0 && options.passedOn.every((arg) => arg.endsWith('.ts'));
+  // Record durations only for complete runs: options such as --grep skip tests, and a failure may be a timeout.
+  const isComplete = !problem && counts.failed === 0 && options.mochaArgs.every((arg) => arg.endsWith('.ts'));
   if (isComplete && 'files' in suite.run) saveDurations(durations);
   if (problem) {
     counts.failed++;
-    say(`  ✖ ${name} ${problem}`);
+    print(`  ✖ ${name} ${problem}`);
     options.onFailure(`  ✖ ${problem}`);
   }
   return counts;

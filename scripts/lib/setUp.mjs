@@ -1,5 +1,5 @@
-// Sets up a fresh machine step by step. Each step first checks whether there is anything to do, so running it again
-// costs a moment. Plain JavaScript for Node 20: nothing is installed yet when this runs.
+// Sets up a fresh machine. Each step first checks whether it is needed, so repeated runs are fast. Plain JavaScript
+// for Node 20, because nothing is installed yet when it runs.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -29,14 +29,14 @@ import { setUpPackages } from './debianPackages.mjs';
 import { hasLockedPackages } from './lockedPackages.mjs';
 import { netboxPackages, setUpNetBox } from './netbox.mjs';
 import { findNode, setUpNode } from './node.mjs';
-import { makePartDir, putInPlace } from './partDir.mjs';
 import { setUpPostgres } from './postgres.mjs';
 import { setUpProxies } from './proxies.mjs';
 import { setUpSshd } from './sshd.mjs';
-import { slowNeeds } from './suites.mjs';
+import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
+import { slowComponents } from './suites.mjs';
 
-const usualNeeds = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies', 'sshd'];
-export const allNeeds = [
+const defaultComponents = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies', 'sshd'];
+export const allComponents = [
   'dependencies',
   'editor-host',
   'editor-host-oldest',
@@ -47,7 +47,7 @@ export const allNeeds = [
   'netbox',
 ];
 
-/** What the native modules of an editor host are built with. */
+/** The packages required to build an editor host's native modules. */
 const buildPackages = ['libkrb5-dev', 'g++', 'make', 'python3'];
 const browserPackages = ['chromium', 'fonts-dejavu-core'];
 
@@ -59,7 +59,7 @@ function readJson(file) {
   }
 }
 
-/** What npm wrote down as installed in this folder; the last thing it does. */
+/** Returns the packages that npm recorded as installed in this folder. npm writes that record last. */
 function installedPackages(dir) {
   return readJson(path.join(dir, 'node_modules', '.package-lock.json'))?.packages;
 }
@@ -70,14 +70,14 @@ async function setUpDependencies() {
   const stampFile = path.join(rootDir, 'node_modules', '.setup-stamp');
   const stamp = existsSync(stampFile) ? readFileSync(stampFile, 'utf8') : '';
   if (stamp !== lockHash) {
-    const wanted = JSON.parse(lockText).packages;
-    if (!hasLockedPackages(wanted, installedPackages(rootDir))) {
+    const required = JSON.parse(lockText).packages;
+    if (!hasLockedPackages(required, installedPackages(rootDir))) {
       await runStep('npm dependencies', 'npm', ['ci', '--ignore-scripts=false', '--no-audit', '--no-fund'], {
         env: cleanNpmEnv(),
       });
-      if (!hasLockedPackages(wanted, installedPackages(rootDir))) {
+      if (!hasLockedPackages(required, installedPackages(rootDir))) {
         throw new SetupError(
-          'npm did not install everything, mostly because the network failed. Run the command again.',
+          'npm did not install all dependencies, probably because of a network error. Try again.',
         );
       }
     }
@@ -86,7 +86,7 @@ async function setUpDependencies() {
   await putNodeInPath();
 }
 
-/** `npm run` looks for programs in the bin folder first, and so does what it starts. */
+/** Links the project's Node into node_modules/.bin, which `npm run` puts first on the PATH. */
 async function putNodeInPath() {
   const { node } = await setUpNode();
   const link = path.join(rootDir, 'node_modules', '.bin', 'node');
@@ -96,7 +96,7 @@ async function putNodeInPath() {
   }
 }
 
-/** Files without which an editor host does not run: its programs and the native modules built here. */
+/** Returns the files that an editor host requires: its programs and the locally built native modules. */
 function editorHostFiles(folder, host) {
   const { vscodeDir, serverMain } = editorHostPaths(folder);
   const modules = path.join(vscodeDir, 'node_modules');
@@ -111,7 +111,7 @@ function editorHostFiles(folder, host) {
   ];
 }
 
-/** Why the editor host in this folder cannot be used, or undefined when it can. */
+/** Returns why the editor host in this folder is unusable, or undefined if it is complete. */
 function editorHostProblem(folder, host) {
   if (!existsSync(folder)) {
     return 'not installed';
@@ -124,8 +124,8 @@ function editorHostProblem(folder, host) {
   return missing ? `${path.relative(folder, missing)} is missing` : undefined;
 }
 
-/** Starts the installed server far enough to print its version; a damaged program fails here. */
-function editorHostRuns(folder, host) {
+/** Checks that the server starts and its native modules load. Returns the error, or undefined on success. */
+function editorHostStartError(folder, host) {
   const node = findNode(host.nodeMajor);
   if (!node) {
     return `Node ${host.nodeMajor} is missing`;
@@ -147,7 +147,7 @@ function megabytesIn(folder) {
   return result.status === 0 ? `${Number.parseInt(result.stdout, 10)} MB of about 620 MB` : undefined;
 }
 
-/** Replaces what a package file or its lock takes from elsewhere by a version of the registry. */
+/** Replaces non-registry dependencies in a package or lock file with registry versions. */
 function pinToRegistry(file, pins) {
   const content = readJson(file);
   const lists = [content, ...Object.values(content.packages ?? {})].flatMap((entry) => [
@@ -166,10 +166,10 @@ function pinToRegistry(file, pins) {
 }
 
 /**
- * Does what the package's own installation does, with two differences: what it takes from elsewhere comes from the
- * registry, and no module downloads anything by itself (the search program that one of them brings is not needed).
+ * Repeats the package's own install script with two differences: all dependencies come from the registry, and modules
+ * do not download anything themselves (the search binary that one of them fetches is not needed).
  */
-async function installEditorParts(folder, host, { install, env }) {
+async function installEditorModules(folder, host, { install, env }) {
   const { vscodeDir } = editorHostPaths(folder);
   const extensionsDir = path.join(vscodeDir, 'extensions');
   for (const cwd of [vscodeDir, extensionsDir]) {
@@ -199,30 +199,30 @@ async function installEditorParts(folder, host, { install, env }) {
 }
 
 /** Installs the editor host into this folder and builds its native modules for this Node. */
-async function installEditorHost(partDir, host, { node, headers }) {
-  const nodeDir = path.join(partDir, 'node');
+async function installEditorHost(stagingDir, host, { node, headers }) {
+  const nodeDir = path.join(stagingDir, 'node');
   symlinkSync(headers, nodeDir);
   const env = cleanNpmEnv({
     npm_config_nodedir: nodeDir,
     npm_config_ignore_scripts: 'false',
     npm_config_jobs: 'max',
-    // Most of the time went into optimizing SQLite, in which the editor keeps next to nothing here.
+    // Disable optimization: compiling SQLite dominates the build time, and the editor barely uses it here.
     CFLAGS: `${process.env.CFLAGS ?? ''} -O0`,
     CXXFLAGS: `${process.env.CXXFLAGS ?? ''} -O0`,
   });
   env.PATH = `${path.dirname(node)}${path.delimiter}${env.PATH}`;
   const title = `${host.name} editor host (${editorHostPackage} ${host.version})`;
   const install = ['install', '--no-audit', '--no-fund', '--loglevel=warn'];
-  const wanted = `${editorHostPackage}@${host.version}`;
+  const required = `${editorHostPackage}@${host.version}`;
   if (host.pins === null) {
-    await runStep(title, 'npm', [...install, wanted], {
-      cwd: partDir,
+    await runStep(title, 'npm', [...install, required], {
+      cwd: stagingDir,
       env,
-      detail: () => megabytesIn(partDir),
+      detail: () => megabytesIn(stagingDir),
     });
   } else {
-    await runStep(title, 'npm', [...install, '--ignore-scripts', wanted], { cwd: partDir, env });
-    await installEditorParts(partDir, host, { install, env });
+    await runStep(title, 'npm', [...install, '--ignore-scripts', required], { cwd: stagingDir, env });
+    await installEditorModules(stagingDir, host, { install, env });
   }
   rmSync(nodeDir);
 }
@@ -234,8 +234,8 @@ async function setUpEditorHost(host) {
   if (!problem && hasNode && readJson(stampFile)?.version === host.version) {
     return;
   }
-  // An installation somebody made by hand counts when it is whole and starts.
-  if (!problem && !editorHostRuns(host.dir, host)) {
+  // Accept a manual installation if it is complete and starts.
+  if (!problem && !editorHostStartError(host.dir, host)) {
     writeFileSync(stampFile, `${JSON.stringify({ version: host.version })}\n`);
     return;
   }
@@ -243,21 +243,21 @@ async function setUpEditorHost(host) {
     `setup: ${host.name} editor host: ${problem ?? 'it does not start'}; installing ${editorHostPackage} ${host.version}`,
   );
   await setUpPackages(buildPackages);
-  const node = await setUpNode(host.nodeMajor, { hasHeaders: true });
-  const partDir = makePartDir(host.dir);
-  await installEditorHost(partDir, host, node);
-  const left = editorHostProblem(partDir, host) ?? editorHostRuns(partDir, host);
-  if (left) {
-    throw new SetupError(`The ${host.name} editor host was installed but does not work. ${left}`);
+  const node = await setUpNode(host.nodeMajor, { withHeaders: true });
+  const stagingDir = createStagingDir(host.dir);
+  await installEditorHost(stagingDir, host, node);
+  const remainingProblem = editorHostProblem(stagingDir, host) ?? editorHostStartError(stagingDir, host);
+  if (remainingProblem) {
+    throw new SetupError(`The ${host.name} editor host was installed but does not work. ${remainingProblem}`);
   }
-  writeFileSync(path.join(partDir, 'complete.json'), `${JSON.stringify({ version: host.version })}\n`);
-  putInPlace(partDir, host.dir);
+  writeFileSync(path.join(stagingDir, 'complete.json'), `${JSON.stringify({ version: host.version })}\n`);
+  commitStagingDir(stagingDir, host.dir);
 }
 
-/** Which editor host each need stands for. */
+/** The editor host for each component name. */
 const hostOf = { 'editor-host': 'newest', 'editor-host-oldest': 'oldest' };
 
-/** What is to be done for each need beside its Debian packages. */
+/** The setup step for each component, in addition to its Debian packages. */
 const steps = {
   'editor-host': () => setUpEditorHost(editorHost(hostOf['editor-host'])),
   'editor-host-oldest': () => setUpEditorHost(editorHost(hostOf['editor-host-oldest'])),
@@ -268,38 +268,38 @@ const steps = {
 };
 
 /**
- * The Debian packages for these needs. They are installed before everything else, so that somebody without the rights
- * learns at once what to install by hand, and learns all of it.
+ * Returns the Debian packages for these components. They are installed first, so that a user without root access
+ * immediately gets the complete list to install manually.
  */
-function packagesFor(needs) {
-  const building = needs.some((need) => {
-    const host = hostOf[need] && editorHost(hostOf[need]);
+function packagesFor(components) {
+  const building = components.some((component) => {
+    const host = hostOf[component] && editorHost(hostOf[component]);
     return host && editorHostProblem(host.dir, host) !== undefined;
   });
   return [
     ...(building ? buildPackages : []),
-    ...(needs.includes('browser') ? browserPackages : []),
-    ...(needs.includes('netbox') ? netboxPackages() : []),
+    ...(components.includes('browser') ? browserPackages : []),
+    ...(components.includes('netbox') ? netboxPackages() : []),
   ];
 }
 
 /**
- * Sets up the named needs; `dependencies` always belongs to them. With `isQuiet`, only installations are reported. With
- * `skipsSlow`, the editors and NetBox get only their Debian packages.
+ * Sets up the named components, always including `dependencies`. With `isQuiet`, only installations are reported.
+ * With `skipSlow`, the editors and NetBox get only their Debian packages.
  */
-export async function setUp(needs = usualNeeds, { isQuiet = false, skipsSlow = false } = {}) {
+export async function setUp(components = defaultComponents, { isQuiet = false, skipSlow = false } = {}) {
   const startedAt = performance.now();
-  // They wait for the network most of the time.
-  const runSteps = (list) => Promise.all(list.map((need) => steps[need]?.()));
-  const slow = needs.filter((need) => slowNeeds.includes(need));
+  // Run the steps in parallel, because they mostly wait for the network.
+  const runSteps = (list) => Promise.all(list.map((component) => steps[component]?.()));
+  const slow = components.filter((component) => slowComponents.includes(component));
   mkdirSync(cacheDir, { recursive: true });
   await withLock('setup', async () => {
-    await setUpPackages(packagesFor(needs));
+    await setUpPackages(packagesFor(components));
     await setUpDependencies();
-    await runSteps(needs.filter((need) => !slow.includes(need)));
+    await runSteps(components.filter((component) => !slow.includes(component)));
   });
-  // A lock of their own, so that commands that do not need them can run meanwhile.
-  if (slow.length > 0 && !skipsSlow) await withLock('setup-slow', () => runSteps(slow));
+  // Use a separate lock, so that commands that do not need the slow components can run in the meantime.
+  if (slow.length > 0 && !skipSlow) await withLock('setup-slow', () => runSteps(slow));
   if (!isQuiet) {
     announce(`setup: ready (${secondsSince(startedAt)})`);
   }

@@ -1,9 +1,9 @@
-// OpenSSH's server, against which hardware discovery is tested.
+// Installs the OpenSSH server against which hardware discovery is tested.
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
 import { findPackagesToInstall, hasCommand, unpackPackages } from './debianPackages.mjs';
-import { makePartDir, putInPlace } from './partDir.mjs';
+import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const sshdDir = path.join(cacheDir, 'openssh');
 
@@ -17,16 +17,16 @@ export function findSshd() {
 
 /** Unpacks Debian's packages instead of installing them, because an installed server starts as a service on port 22. */
 export async function setUpSshd() {
-  // Without apt only the tests of hardware discovery fail, not the set-up of their whole suite.
+  // Without apt, skip this step, so that only the hardware discovery tests fail instead of the whole suite.
   if (findSshd() !== undefined || !hasCommand('apt-get')) {
     return;
   }
-  const partDir = makePartDir(sshdDir);
+  const stagingDir = createStagingDir(sshdDir);
   try {
     const missing = await findPackagesToInstall('openssh-server');
-    await unpackPackages([...packages, ...missing.filter((name) => name.startsWith('lib'))], partDir);
+    await unpackPackages([...packages, ...missing.filter((name) => name.startsWith('lib'))], stagingDir);
   } catch (error) {
     throw new SetupError(`The Debian packages ${packages.join(' ')} could not be unpacked. ${error.message}`);
   }
-  putInPlace(partDir, sshdDir);
+  commitStagingDir(stagingDir, sshdDir);
 }

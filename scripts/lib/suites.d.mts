@@ -1,8 +1,8 @@
-export const suiteNeeds: Readonly<Record<string, readonly string[]>>;
+export const suiteComponents: Readonly<Record<string, readonly string[]>>;
 export const suiteNames: readonly string[];
-/** Those that `all` stands for. */
+/** The suites that `all` runs. */
 export const allSuiteNames: readonly string[];
-/** Those that run when none is named. */
-export const usualSuiteNames: readonly string[];
-/** Needs that take minutes to install. */
-export const slowNeeds: readonly string[];
+/** The suites that run by default. */
+export const defaultSuiteNames: readonly string[];
+/** The components that take minutes to install. */
+export const slowComponents: readonly string[];

@@ -1,5 +1,6 @@
-// The suites in the order they run, and what each needs on the machine. The first ones need nothing, and run during set-up in CI.
-export const suiteNeeds = {
+// The test suites in the order in which they run, and the components that each requires. The first ones require none,
+// so CI runs them during setup.
+export const suiteComponents = {
   unit: [],
   simulator: [],
   contract: [],
@@ -16,15 +17,18 @@ export const suiteNeeds = {
   pve: [],
 };
 
-export const suiteNames = Object.keys(suiteNeeds);
+export const suiteNames = Object.keys(suiteComponents);
 
-/** Suites that `all` stands for. `pve` changes a real cluster, so it runs only when it is named; `smoke` is a part of `e2e`. */
+/**
+ * The suites that `all` runs. `pve` modifies a real cluster, so it must be named explicitly. `smoke` is part of
+ * `e2e`.
+ */
 export const allSuiteNames = suiteNames.filter((name) => name !== 'pve' && name !== 'smoke');
 
 const slowSuites = ['released', 'host', 'oldest', 'e2e', 'netbox'];
 
-/** Suites that run when none is named. */
-export const usualSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));
+/** The suites that run by default. */
+export const defaultSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));
 
-/** Needs that take minutes to install. Only the suites after the first ones wait for them. */
-export const slowNeeds = ['editor-host', 'editor-host-oldest', 'netbox'];
+/** The components that take minutes to install. The first suites do not wait for them. */
+export const slowComponents = ['editor-host', 'editor-host-oldest', 'netbox'];

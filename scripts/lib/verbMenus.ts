@@ -4,7 +4,9 @@ import {
   guestVerbNames,
 } from '../../src/contract/operate/guest/guestVerbs.ts';
 
-/** What the manifest says of a command in one of its lists. */
+/** Generates the commands and menu entries for guest operations in the extension's manifest. */
+
+/** An entry in the manifest's list of commands or in one of its menus. */
 interface Entry {
   readonly command?: string;
   readonly title?: string;
@@ -15,7 +17,7 @@ interface Entry {
   readonly group?: string;
 }
 
-/** The part of the extension's manifest that names commands. */
+/** The part of the extension's manifest that declares commands. */
 export interface Manifest {
   readonly contributes: {
     readonly commands: readonly Entry[];
@@ -23,21 +25,21 @@ export interface Manifest {
   };
 }
 
-/** Rows of guests, and those of HA resources whose guest is known. */
+/** The `when` clause for table rows of guests, and of HA resources whose guest is known. */
 const onPage =
   "webviewId =~ /^proxbox\\.(haStatus|guest|timeline)$/ && (webviewSection == 'guest' || webviewSection == 'ha' && hasGuest)";
 
-/** What the manifest says of a verb, by the list that it stands in. Menus leave out what makes no sense for a row. */
-function entriesOf(verb: GuestVerb): Readonly<Record<string, Entry>> {
-  const { title, icon, command, menu, takes, stops } = declarationOf(verb);
-  const asks = stops !== null || Object.values(takes).some(({ isOptional }) => isOptional !== true);
+/** Returns an operation's manifest entries by list name. Menus hide operations that do not apply to a row. */
+function entriesOf(operation: GuestVerb): Readonly<Record<string, Entry>> {
+  const { title, icon, command, menu, takes, stops } = declarationOf(operation);
+  const prompts = stops !== null || Object.values(takes).some(({ isOptional }) => isOptional !== true);
   return {
     commands: {
       command,
-      title: `${title}${asks ? '…' : ''}`,
+      title: `${title}${prompts ? '…' : ''}`,
       category: 'Proxbox',
       icon: `$(${icon})`,
-      enablement: `!(viewItem =~ /!off_(guests|${verb})\\b/) && !(unfit =~ /\\boff_(guests|${verb})\\b/)`,
+      enablement: `!(viewItem =~ /!off_(guests|${operation})\\b/) && !(unfit =~ /\\boff_(guests|${operation})\\b/)`,
     },
     commandPalette: { command, when: 'proxbox.writesOffered' },
     ...(menu === null
@@ -45,40 +47,40 @@ function entriesOf(verb: GuestVerb): Readonly<Record<string, Entry>> {
       : {
           'view/item/context': {
             command,
-            when: `view == proxbox.clusters && proxbox.writesOffered && viewItem =~ /^(guest|ha)\\b(?!.*!${verb}\\b)/`,
+            when: `view == proxbox.clusters && proxbox.writesOffered && viewItem =~ /^(guest|ha)\\b(?!.*!${operation}\\b)/`,
             group: menu,
           },
           'webview/context': {
             command,
-            when: `${onPage} && proxbox.writesOffered && !(unfit =~ /\\b${verb}\\b/)`,
+            when: `${onPage} && proxbox.writesOffered && !(unfit =~ /\\b${operation}\\b/)`,
             group: menu,
           },
         }),
   };
 }
 
-/** The manifest with the commands and menus of all verbs on guests, as they are declared. New ones stand behind the others. */
-export function withVerbMenus<Whole extends Manifest>(manifest: Whole): Whole {
-  const verbs = guestVerbNames.map(entriesOf);
-  const renewed = (list: string, present: readonly Entry[]): readonly Entry[] => {
-    const made = new Map(
-      verbs.flatMap(({ [list]: entry }) => (entry === undefined ? [] : [[entry.command, entry]])),
+/** Returns the manifest with up-to-date entries for all guest operations. New entries follow the existing ones. */
+export function withVerbMenus<Full extends Manifest>(manifest: Full): Full {
+  const operations = guestVerbNames.map(entriesOf);
+  const merge = (list: string, existing: readonly Entry[]): readonly Entry[] => {
+    const generated = new Map(
+      operations.flatMap(({ [list]: entry }) => (entry === undefined ? [] : [[entry.command, entry]])),
     );
-    const last = present.findLastIndex(({ command }) => made.has(command));
-    const kept = present.map((entry) => {
-      const entryNow = made.get(entry.command) ?? entry;
-      made.delete(entry.command);
-      return entryNow;
+    const last = existing.findLastIndex(({ command }) => generated.has(command));
+    const updated = existing.map((entry) => {
+      const current = generated.get(entry.command) ?? entry;
+      generated.delete(entry.command);
+      return current;
     });
-    return [...kept.slice(0, last + 1), ...made.values(), ...kept.slice(last + 1)];
+    return [...updated.slice(0, last + 1), ...generated.values(), ...updated.slice(last + 1)];
   };
   const { commands, menus } = manifest.contributes;
   return {
     ...manifest,
     contributes: {
       ...manifest.contributes,
-      commands: renewed('commands', commands),
-      menus: Object.fromEntries(Object.entries(menus).map(([menu, items]) => [menu, renewed(menu, items)])),
+      commands: merge('commands', commands),
+      menus: Object.fromEntries(Object.entries(menus).map(([menu, items]) => [menu, merge(menu, items)])),
     },
   };
 }

@@ -14,10 +14,12 @@ import {
 import path from 'node:path';
 import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs';
 
+/** Builds the VSIX and checks its contents and size. */
+
 const activationLimitBytes = 300_000;
 const vsixLimitBytes = 4_000_000;
 
-/** What the VSIX is made from. A change in any of these makes an existing one stale. */
+/** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
 const sources = [
   'package.json',
   'package-lock.json',
@@ -32,7 +34,7 @@ const sources = [
   'schemas',
 ];
 
-/** What is taken over as it is. */
+/** The files and folders that are copied unchanged. */
 const shipped = ['CHANGELOG.md', 'LICENSE', '.vscodeignore', 'media', 'schemas'];
 
 const allowedFiles = [
@@ -78,11 +80,12 @@ export interface BuiltVsix {
   readonly entries: readonly VsixEntry[];
 }
 
+/** Formats a size in decimal units. */
 export function sizeText(bytes: number): string {
   return bytes >= 1_000_000 ? `${(bytes / 1_000_000).toFixed(2)} MB` : `${(bytes / 1_000).toFixed(1)} kB`;
 }
 
-/** The central directory of a zip file: names and sizes. */
+/** Reads the names and sizes from the central directory of a zip file. */
 export function readZipEntries(file: string): VsixEntry[] {
   const data = readFileSync(file);
   const end = data.lastIndexOf(Buffer.from([0x50, 0x4b, 0x05, 0x06]));
@@ -100,7 +103,7 @@ export function readZipEntries(file: string): VsixEntry[] {
   return entries;
 }
 
-/** Paths inside the extension that its manifest names. */
+/** Returns the paths inside the extension that its manifest refers to. */
 function manifestReferences(value: unknown): string[] {
   if (typeof value === 'string') {
     return /^(\.\/)?(dist|media|schemas)\/[\w./-]+$/.test(value) ? [value.replace(/^\.\//, '')] : [];
@@ -111,25 +114,25 @@ function manifestReferences(value: unknown): string[] {
   return [];
 }
 
-/** Links and pictures of a page that lead to files: VS Code shows them broken. */
+/** Returns a problem for each relative link or image in a page, because VS Code cannot display them. */
 function fileLinks(page: string): string[] {
   const text = readFileSync(page, 'utf8');
   return [...text.matchAll(/\]\((?!https:\/\/|#)([^)]+)\)/g)].map(
-    ([, link]) => `${path.basename(page)} leads to ${link}, which VS Code cannot open.`,
+    ([, link]) => `${path.basename(page)} links to ${link}, which VS Code cannot open.`,
   );
 }
 
 function problemsOf(built: BuiltVsix, manifest: Record<string, unknown>): string[] {
   const names = new Set(built.entries.map((entry) => entry.name));
   const lowerNames = new Set([...names].map((name) => name.toLowerCase()));
-  const wanted = [...requiredFiles, ...manifestReferences(manifest).map((file) => `extension/${file}`)];
+  const expected = [...requiredFiles, ...manifestReferences(manifest).map((file) => `extension/${file}`)];
   const problems = [
     ...[...names]
       .filter((name) => !allowedFiles.some((pattern) => pattern.test(name)))
-      .map((name) => `${name} does not belong into the VSIX.`),
-    ...[...new Set(wanted)]
+      .map((name) => `${name} must not be in the VSIX.`),
+    ...[...new Set(expected)]
       .filter((name) => !lowerNames.has(name.toLowerCase()))
-      .map((name) => `${name} is missing in the VSIX.`),
+      .map((name) => `${name} is missing from the VSIX.`),
   ];
   if (built.activationBytes === 0 || built.activationBytes > activationLimitBytes) {
     problems.push(
@@ -137,7 +140,7 @@ function problemsOf(built: BuiltVsix, manifest: Record<string, unknown>): string
     );
   }
   if (built.bytes > vsixLimitBytes) {
-    problems.push(`The VSIX has ${sizeText(built.bytes)}; the limit is ${sizeText(vsixLimitBytes)}.`);
+    problems.push(`The VSIX is ${sizeText(built.bytes)}; the limit is ${sizeText(vsixLimitBytes)}.`);
   }
   return problems;
 }
@@ -148,8 +151,8 @@ interface BundleResult {
 }
 
 /**
- * Builds the production bundle and the VSIX in a folder of their own, so that neither the development bundle nor
- * somebody's running tests are disturbed. With `strict`, anything missing, too much or too big is an error.
+ * Builds the production bundle and the VSIX in a separate folder, so that the development bundle and running tests
+ * are not affected. With `strict`, missing files, unexpected files and exceeded size limits are errors.
  */
 export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltVsix> {
   const startedAt = performance.now();
@@ -171,7 +174,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
       cpSync(path.join(rootDir, name), path.join(stageDir, name), { recursive: true });
     }
   }
-  // The page that VS Code shows of the extension is for its users.
+  // VS Code shows the README to the extension's users, so use the user guide.
   cpSync(path.join(rootDir, 'docs', 'console.md'), path.join(stageDir, 'README.md'));
   const bundler: { build(options: object): Promise<BundleResult> } = await import(
     new URL('../../esbuild.mjs', import.meta.url).href
@@ -181,7 +184,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
     announce(`package: ${name} does not exist yet, skipped`);
   }
   const file = path.join(cacheDir, 'package', `${manifest.name}-${manifest.version}.vsix`);
-  const partFile = `${file}.part-${process.pid}`;
+  const tempFile = `${file}.part-${process.pid}`;
   const vsce = spawnSync(
     process.execPath,
     [
@@ -192,30 +195,30 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
       '--no-rewrite-relative-links',
       ...(strict ? [] : ['--skip-license']),
       '--out',
-      partFile,
+      tempFile,
     ],
     { cwd: stageDir, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], timeout: 300_000 },
   );
   if (vsce.status !== 0) {
-    throw new Error(`vsce package did not work.\n${vsce.stdout}${vsce.stderr}`);
+    throw new Error(`vsce package failed.\n${vsce.stdout}${vsce.stderr}`);
   }
   const built: BuiltVsix = {
     file,
-    bytes: statSync(partFile).size,
+    bytes: statSync(tempFile).size,
     activationBytes: bundle.activationBytes,
-    entries: readZipEntries(partFile),
+    entries: readZipEntries(tempFile),
   };
   const problems = [
     ...problemsOf(built, shippedManifest),
     ...['README.md', 'CHANGELOG.md'].flatMap((name) => fileLinks(path.join(stageDir, name))),
   ];
   if (strict && problems.length > 0) {
-    rmSync(partFile, { force: true });
-    throw new Error(`The VSIX is not right.\n${problems.map((problem) => `  - ${problem}`).join('\n')}`);
+    rmSync(tempFile, { force: true });
+    throw new Error(`The VSIX failed validation.\n${problems.map((problem) => `  - ${problem}`).join('\n')}`);
   }
-  // Dated to when the sources were read: a change made during the build makes it stale.
-  utimesSync(partFile, sourcesReadAt, sourcesReadAt);
-  renameSync(partFile, file);
+  // Backdate the file to when the sources were read, so that a change during the build makes it stale.
+  utimesSync(tempFile, sourcesReadAt, sourcesReadAt);
+  renameSync(tempFile, file);
   announce(`package: ${path.basename(file)}, ${sizeText(built.bytes)}, in ${secondsSince(startedAt)}`);
   return built;
 }
@@ -230,7 +233,7 @@ function newestChange(file: string): number {
     : stats.mtimeMs;
 }
 
-/** Path of a VSIX of the present sources; builds one when they changed since the last. */
+/** Returns the path of an up-to-date VSIX, rebuilding it if the sources have changed. */
 export async function ensureVsix(): Promise<string> {
   const manifest = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
   const file = path.join(cacheDir, 'package', `${manifest.name}-${manifest.version}.vsix`);

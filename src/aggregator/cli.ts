@@ -1,15 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, isIPv4 } from 'node:net';
-import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { z } from 'zod';
 import { systemClock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { productVersion } from '../base/productVersion.ts';
 import { type AggregatorConfig, siteConfigSchema } from '../contract/aggregatorConfig.ts';
 import { actorSchema, permissionListSchema } from '../contract/intent/permissions.ts';
-import { KeysUsageError, keysUsage, readKeysCommand } from './cli/keysCommand.ts';
-import { readSyncArguments, SyncUsageError, syncUsage } from './cli/syncArguments.ts';
+import { cliMessages } from './cli/cliMessages.ts';
+import { UsageError } from './cli/commandLine.ts';
+import { readKeysCommand } from './cli/keysCommand.ts';
+import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './cli/serveArguments.ts';
+import { readSyncArguments } from './cli/syncArguments.ts';
 import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
 import { showProgress } from './cli/syncProgress.ts';
 import {
@@ -33,33 +34,10 @@ import { openStore } from './store/openStore.ts';
 import type { ResolvedStore, Store } from './store/store.ts';
 import { StoreError } from './store/storeError.ts';
 
-const usage = `Usage: proxbox-aggregator --config FILE [--port N] [--host H] [--log-level LEVEL]
-       proxbox-aggregator --embedded
-       proxbox-aggregator keys (list | bootstrap | create | rotate | revoke) --config FILE …
-       proxbox-aggregator sync --config FILE …
+/** Entry point of `proxbox-aggregator`: starts the server, or runs the `keys` or `sync` command. */
 
-Reads Proxmox VE clusters and serves their quorum and high-availability state. With a store in its configuration it also
-plans and applies changes, and keeps deletion requests and the audit journal.
-
-  --config FILE      YAML or JSON: clusters, apiKeys, store, pollIntervalMs, callDeadlineMs, …
-  --port N           port to listen on, 0 for a free one (default 8800)
-  --host H           address to listen on (default 127.0.0.1); anything else is plain HTTP on the network
-  --public-url URL   address of the TLS proxy in front, such as https://aggregator.example.net
-  --allowed-host H   another host name to answer to; may be given several times
-  --log-level LEVEL  ${logLevels.join(', ')} (default info)
-  --embedded         reads one JSON line {"config", "apiKey"} from standard input, listens on a free loopback
-                     port and ends when standard input closes, with the runs that were begun
-  --help             shows this text; the commands keys and sync have a --help of their own
-  --version          prints the version
-
-Prints one line of JSON when it is ready: {"ready":true,"url":"http://..."}. Logs are JSON lines on standard error.
-`;
-
-/** A start that cannot succeed as asked; its text is for the person who asked. */
+/** Startup failed for a reason that the user can fix. The message is shown to the user. */
 class StartError extends Error {}
-
-/** Wrong arguments: the only kind of failure that the help text can resolve. */
-class UsageError extends StartError {}
 
 interface StartPlan {
   readonly config: ResolvedConfig;
@@ -68,62 +46,48 @@ interface StartPlan {
   readonly logLevel: LogLevel;
 }
 
-const defaultPort = 8800;
 const maxInputLength = 4 * 1024 * 1024;
 
-/** If stopping takes longer than this something hangs, and the process ends regardless. */
+/** If shutdown takes longer than this, the process exits anyway. */
 const stopDeadlineMs = 3_000;
 
-/** How long an aggregator without its parent goes on with the runs that were begun, milliseconds. */
+/** How long an embedded aggregator keeps working on active runs after its parent has exited, in milliseconds. */
 const finishWithinMs = 30 * 60_000;
 
-/** The parent's own key, who acts with it and what it may do. */
+/** The input of an embedded aggregator: the configuration, and the parent's key with its actor and permissions. */
 const embeddedInputSchema = z.strictObject({
   config: z.unknown(),
   apiKey: z.string().min(32),
   actor: actorSchema.default('parent process'),
   permissions: permissionListSchema.default(['view']),
-  /** The parent's choice, which may hold a password. */
+  /** The parent's proxy settings, which can contain a password. */
   proxy: z.strictObject({ HTTPS_PROXY: z.string(), NO_PROXY: z.string() }).optional(),
 });
 
 async function main(): Promise<void> {
   if (process.argv[2] === 'keys') return manageKeys(process.argv.slice(3));
   if (process.argv[2] === 'sync') return syncNetBox(process.argv.slice(3));
-  const flags = readFlags();
-  if (flags.help === true) {
-    process.stdout.write(usage);
-    return;
-  }
-  if (flags.version === true) {
-    process.stdout.write(`${productVersion}\n`);
-    return;
-  }
+  const flags = readServeArguments(process.argv.slice(2));
+  if (flags === null) return;
   const plan = flags.embedded === true ? await planFromInput(flags) : planFromFile(flags);
   await run(plan, flags.embedded === true);
 }
 
-/** `aggregator keys …`: beside a running aggregator, over the same store. */
+/** Runs `aggregator keys …` directly on the store, which a running aggregator may share. */
 async function manageKeys(args: readonly string[]): Promise<void> {
   const command = readKeysCommand(args);
-  if (command === null) {
-    process.stdout.write(keysUsage);
-    return;
-  }
+  if (command === null) return;
   const { store } = parseConfigText(readConfigFile(command.config));
   // Only the store is opened, so the other secrets of the configuration need not be in the environment.
   const config = resolveConfig(parseConfig({ clusters: [], store }), process.env);
-  if (config.store === null)
-    throw new StartError(
-      `${command.config} has no store, and keys are kept in one. Add store.sqlite or store.postgres.`,
-    );
+  if (config.store === null) throw new StartError(cliMessages.storeRequired({ file: command.config }));
   const warn = (text: string): void => void process.stderr.write(`aggregator: ${text}\n`);
   process.stdout.write(
     await withStore(config, config.store, (opened) => command.run(opened, opened.clock.now(), warn)),
   );
 }
 
-/** Opens the store for a command that runs beside the server. */
+/** Opens the store for the duration of a command. */
 async function withStore<T>(
   config: ResolvedConfig,
   place: ResolvedStore,
@@ -144,7 +108,7 @@ async function withStore<T>(
   }
 }
 
-/** With what NetBox's plugin has registered, where it may bring credentials. */
+/** Loads the configuration, including the endpoints and credentials that the NetBox plugin has registered. */
 async function readSyncConfig(file: string): Promise<ResolvedConfig> {
   const config = resolveConfig(parseConfigText(readConfigFile(file)), process.env);
   if (config.store === null || config.pluginEncryptionKey === null) return config;
@@ -153,18 +117,15 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
     return await withStore(config, config.store, (store) => withRegistered(config, store.plugin, vault));
   } catch (error) {
     throw error instanceof RegistrationRefusal
-      ? new StartError(`${file} names no netbox. ${error.message}`)
+      ? new StartError(`${cliMessages.netboxMissing({ file })} ${error.message}`)
       : error;
   }
 }
 
-/** `aggregator sync …`: brings NetBox up to date once, and ends. */
+/** Runs `aggregator sync …` and exits. */
 async function syncNetBox(args: readonly string[]): Promise<void> {
   const wanted = readSyncArguments(args);
-  if (wanted === null) {
-    process.stdout.write(syncUsage);
-    return;
-  }
+  if (wanted === null) return;
   const config = await readSyncConfig(wanted.config);
   const logger = createJsonLogger({
     clock: systemClock,
@@ -187,44 +148,22 @@ async function syncNetBox(args: readonly string[]): Promise<void> {
   }
 }
 
-type Flags = ReturnType<typeof readFlags>;
-
-function readFlags() {
-  try {
-    return parseArgs({
-      options: {
-        config: { type: 'string' },
-        port: { type: 'string' },
-        host: { type: 'string' },
-        'public-url': { type: 'string' },
-        'allowed-host': { type: 'string', multiple: true },
-        'log-level': { type: 'string' },
-        embedded: { type: 'boolean' },
-        help: { type: 'boolean' },
-        version: { type: 'boolean' },
-      },
-    }).values;
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : 'unreadable arguments');
-  }
-}
-
-function planFromFile(flags: Flags): StartPlan {
-  if (flags.config === undefined) throw new UsageError('--config FILE is required');
+function planFromFile(flags: ServeOptions): StartPlan {
+  if (flags.config === undefined) throw new UsageError(cliMessages.configRequired());
   const config = parseConfigText(readConfigFile(flags.config));
   return {
     config: resolveConfig(withNames(config, flags), process.env),
-    host: flags.host ?? '127.0.0.1',
+    host: flags.host ?? defaultHost,
     port: readPort(flags.port),
     logLevel: readLogLevel(flags),
   };
 }
 
-/** What the command line says about names goes before the file. */
-function withNames(config: AggregatorConfig, flags: Flags): AggregatorConfig {
+/** Applies the host name options, which take precedence over the file. */
+function withNames(config: AggregatorConfig, flags: ServeOptions): AggregatorConfig {
   const named = {
-    publicUrl: flags['public-url'] ?? config.publicUrl,
-    allowedHosts: [...config.allowedHosts, ...(flags['allowed-host'] ?? [])],
+    publicUrl: flags.publicUrl ?? config.publicUrl,
+    allowedHosts: [...config.allowedHosts, ...(flags.allowedHost ?? [])],
   };
   const parsed = siteConfigSchema.safeParse(named);
   if (parsed.success) return { ...config, ...parsed.data };
@@ -238,28 +177,29 @@ function readConfigFile(file: string): string {
   try {
     return decodeConfig(readFileSync(file));
   } catch (error) {
-    throw new StartError(`--config: cannot read ${file} (${codeOf(error)})`);
+    throw new StartError(cliMessages.configUnreadable({ file, code: codeOf(error) }));
   }
 }
 
-/** The parent hands over credentials on standard input, because arguments and environment are visible to others. */
-async function planFromInput(flags: Flags): Promise<StartPlan> {
+/**
+ * The parent sends credentials on standard input, because other processes can see arguments and environment
+ * variables.
+ */
+async function planFromInput(flags: ServeOptions): Promise<StartPlan> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined) {
-    throw new UsageError('--embedded takes no --config, --port or --host');
+    throw new UsageError(cliMessages.embeddedConflict());
   }
   let value: unknown;
   try {
     value = JSON.parse(await firstInputLine());
   } catch (error) {
-    // The parser's own message quotes the text, which holds secrets.
+    // The JSON parser's message is not shown, because it quotes the input, which contains secrets.
     if (error instanceof StartError) throw error;
-    throw new StartError('standard input: the first line is not JSON');
+    throw new StartError(cliMessages.inputNotJson());
   }
   const input = embeddedInputSchema.safeParse(value);
   if (!input.success) {
-    throw new StartError(
-      'standard input: expected {"config": {...}, "apiKey": "at least 32 characters", "actor"?, "permissions"?}',
-    );
+    throw new StartError(cliMessages.inputInvalid());
   }
   const config = resolveConfig(parseConfig(input.data.config), process.env);
   const { apiKey, actor, permissions, proxy } = input.data;
@@ -281,33 +221,33 @@ function firstInputLine(): Promise<string> {
       if (text.includes('\n')) return;
       text += chunk;
       if (text.includes('\n')) resolve(text.slice(0, text.indexOf('\n')));
-      else if (text.length > maxInputLength)
-        reject(new StartError('standard input: the first line is too long'));
+      else if (text.length > maxInputLength) reject(new StartError(cliMessages.inputTooLong()));
     });
-    process.stdin.once('end', () => reject(new StartError('standard input closed before the first line')));
-    process.stdin.once('error', () => reject(new StartError('standard input cannot be read')));
+    process.stdin.once('end', () => reject(new StartError(cliMessages.inputClosed())));
+    process.stdin.once('error', () => reject(new StartError(cliMessages.inputUnreadable())));
   });
 }
 
 function readPort(text: string | undefined): number {
   if (text === undefined) return defaultPort;
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
-  if (!(port <= 65_535)) throw new UsageError('--port: expected a number from 0 to 65535');
+  if (!(port <= 65_535)) throw new UsageError(cliMessages.invalidPort());
   return port;
 }
 
-function readLogLevel(flags: Flags): LogLevel {
-  const text = flags['log-level'] ?? 'info';
+function readLogLevel(flags: ServeOptions): LogLevel {
+  const text = flags.logLevel ?? 'info';
   const level = logLevels.find((candidate) => candidate === text);
-  if (level === undefined) throw new UsageError(`--log-level: expected one of ${logLevels.join(', ')}`);
+  if (level === undefined)
+    throw new UsageError(cliMessages.invalidLogLevel({ levels: logLevels.join(', ') }));
   return level;
 }
 
 async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
-  // Left alone, a large heap doubles before it is looked through for what nobody needs any more.
+  // By default, a large heap doubles before the next garbage collection.
   setFlagsFromString('--heap-growing-percent=50');
-  // V8 would soon put all rows of Proxmox where long-lived objects are, because some of them stay, and look through all memory every few
-  // seconds to find the others.
+  // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
+  // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');
   const { config } = plan;
   const secrets = secretsOf(config);
@@ -329,7 +269,7 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
       random: Math.random,
       allowedHosts: names.hosts,
       publicOrigin: names.publicOrigin,
-      // As systemd names them; with PrivateTmp nobody else finds what lies in /tmp.
+      // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
       ownFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
     }),
   );
@@ -349,11 +289,11 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
   process.on('SIGTERM', () => stop('SIGTERM'));
   if (isEmbedded) {
     let isAlone = false;
-    // A window that is closed or loaded anew has not taken back what it had begun.
+    // Closing or reloading the editor window does not cancel the runs that it started.
     const finish = (): void => {
       if (isAlone) return;
       isAlone = true;
-      setTimeout(() => stop('runs took too long'), finishWithinMs).unref();
+      setTimeout(() => stop('active runs did not finish in time'), finishWithinMs).unref();
       void aggregator.runsEnded().then(() => stop('standard input closed'));
     };
     for (const event of ['end', 'close', 'error']) process.stdin.on(event, finish);
@@ -364,21 +304,19 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
     await aggregator.app.listen({ host: plan.host, port: plan.port });
   } catch (error) {
     await aggregator.dispose();
-    throw new StartError(
-      `cannot listen on ${plan.host} port ${plan.port} (${codeOf(error)}). Choose another with --port or --host.`,
-    );
+    throw new StartError(cliMessages.cannotListen({ host: plan.host, port: plan.port, code: codeOf(error) }));
   }
   const url = urlOf(aggregator.app.server.address() as AddressInfo);
   if (!isLoopback) {
-    logger.warn('listening beyond this machine in plain HTTP: put a TLS proxy in front', { host: plan.host });
+    logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', { host: plan.host });
   }
   if (config.apiKeys.length === 0 && aggregator.writeSide?.ring.isConfigured !== true)
-    logger.warn('there is no API key: every request will be refused');
+    logger.warn('no API key is configured, so every request will be rejected');
   logger.info('ready', { url, clusters: config.clusters.map(({ name }) => name) });
   process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
 }
 
-/** A store that cannot be used is the asker's to mend. */
+/** Reports a store failure as a startup error that the user can fix. */
 async function explained<T>(open: () => Promise<T>): Promise<T> {
   try {
     return await open();
@@ -392,16 +330,16 @@ function isLoopbackHost(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }
 
-/** An address that can be opened: a wildcard is not one. */
+/** Returns a URL that a client can open, replacing a wildcard address with loopback. */
 function urlOf({ address, family, port }: AddressInfo): string {
   const host = address === '0.0.0.0' ? '127.0.0.1' : address === '::' ? '::1' : address;
   return family === 'IPv6' ? `http://[${host}]:${port}` : `http://${host}:${port}`;
 }
 
-/** Node's own report of an uncaught error would print it unredacted. */
+/** Logs uncaught errors and exits. Node's default handler would print them without redaction. */
 function endOnDefects(logger: Logger): void {
   const end = (error: unknown): void => {
-    logger.error('ended by an unexpected error', {
+    logger.error('exiting because of an unexpected error', {
       cause: error instanceof Error ? error.message : String(error),
       stack: error instanceof Error ? error.stack : undefined,
     });
@@ -412,22 +350,21 @@ function endOnDefects(logger: Logger): void {
 }
 
 function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+  return error instanceof Error && 'code' in error ? String(error.code) : cliMessages.unknownErrorCode();
 }
 
-// A parent that is gone no longer reads; that is no reason to fail while stopping.
+// Writes fail once the parent has exited, which must not disrupt the shutdown.
 process.stdout.on('error', () => undefined);
 process.stderr.on('error', () => undefined);
 
 main().catch((error: unknown) => {
-  const isUsage =
-    error instanceof UsageError || error instanceof KeysUsageError || error instanceof SyncUsageError;
+  const isUsage = error instanceof UsageError;
   const isExplained = isUsage || error instanceof StartError || error instanceof KeyRefusal;
   const lines =
     error instanceof ConfigError
       ? error.findings.map((finding) => `config: ${finding}`)
-      : [isExplained ? error.message : 'unexpected error at start'];
+      : [isExplained ? error.message : cliMessages.unexpectedError()];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
-  if (isUsage) process.stderr.write('Try --help.\n');
+  if (isUsage) process.stderr.write(`${cliMessages.tryHelp()}\n`);
   process.exit(isExplained || error instanceof ConfigError ? 2 : 1);
 });

@@ -1,84 +1,39 @@
+import { createParser, type EventSourceParser } from 'eventsource-parser';
+import { clientMessages } from './clientMessages.ts';
+
 /** One server-sent event. */
 export interface StreamEvent {
-  /** `message` when the frame named none. */
+  /** `message` if the frame has no event name. */
   readonly event: string;
   readonly data: string;
-  /** Last id seen so far, also from earlier frames. */
+  /** The ID of this event, or else of the latest event that had one. */
   readonly id: string;
 }
 
-/** Longest line accepted, characters; a snapshot of a large fleet is one line of some megabytes. */
-const maxLineLength = 128 * 1_048_576;
+/** Maximum size of an unfinished event, in characters. The snapshot of a large fleet is one event of several megabytes. */
+const defaultMaxEventLength = 128 * 1_048_576;
 
-/**
- * Reads server-sent events from text that arrives in pieces, by the rules of the HTML standard: CR, LF and CRLF end
- * lines, comments are skipped, several data lines are joined, a frame without data is no event.
- */
+/** Parses server-sent events from decoded text chunks, with a size limit and with IDs carried over as in `EventSource`. */
 export class EventStreamParser {
-  readonly #onEvent: (event: StreamEvent) => void;
-  #pending: string[] = [];
-  #pendingLength = 0;
-  #endedWithCr = false;
-  #started = false;
-  #event = '';
-  #data: string[] = [];
-  #id = '';
+  readonly #parser: EventSourceParser;
 
-  constructor(onEvent: (event: StreamEvent) => void) {
-    this.#onEvent = onEvent;
+  constructor(onEvent: (event: StreamEvent) => void, maxEventLength = defaultMaxEventLength) {
+    let lastId = '';
+    this.#parser = createParser({
+      maxBufferSize: maxEventLength,
+      onEvent({ event = 'message', data, id = lastId }) {
+        lastId = id;
+        onEvent({ event, data, id });
+      },
+      onError({ type }) {
+        // The other errors are unknown or invalid fields, which the standard says to ignore.
+        if (type === 'max-buffer-size-exceeded') throw new Error(clientMessages.streamEventTooLarge());
+      },
+    });
   }
 
-  /** Takes the next piece. Throws when a line grows beyond all reason. */
+  /** Parses the next chunk. Throws if an event exceeds the size limit. */
   push(chunk: string): void {
-    let text = chunk;
-    if (!this.#started && text !== '') {
-      this.#started = true;
-      if (text.startsWith('\ufeff')) text = text.slice(1);
-    }
-    if (text === '') return;
-    // A CR at the end of the last piece ended its line; an LF right after it belongs to it, and only that one.
-    const isRestOfLineEnd = this.#endedWithCr && text.startsWith('\n');
-    this.#endedWithCr = text.endsWith('\r');
-    if (isRestOfLineEnd) text = text.slice(1);
-    let from = 0;
-    for (const match of text.matchAll(/\r\n|\n|\r/g)) {
-      this.#keep(text.slice(from, match.index));
-      from = match.index + match[0].length;
-      const line = this.#pending.join('');
-      this.#pending = [];
-      this.#pendingLength = 0;
-      this.#line(line);
-    }
-    this.#keep(text.slice(from));
-  }
-
-  #keep(part: string): void {
-    if (part === '') return;
-    this.#pendingLength += part.length;
-    if (this.#pendingLength > maxLineLength) throw new Error('a line of the event stream is too long');
-    this.#pending.push(part);
-  }
-
-  #line(line: string): void {
-    if (line === '') {
-      this.#dispatch();
-      return;
-    }
-    if (line.startsWith(':')) return;
-    const colon = line.indexOf(':');
-    const field = colon === -1 ? line : line.slice(0, colon);
-    const value = colon === -1 ? '' : line.slice(colon + 1).replace(/^ /, '');
-    if (field === 'event') this.#event = value;
-    else if (field === 'data') this.#data.push(value);
-    else if (field === 'id' && !value.includes('\0')) this.#id = value;
-  }
-
-  #dispatch(): void {
-    const event = this.#event;
-    const data = this.#data;
-    this.#event = '';
-    this.#data = [];
-    if (data.length > 0)
-      this.#onEvent({ event: event === '' ? 'message' : event, data: data.join('\n'), id: this.#id });
+    this.#parser.feed(chunk);
   }
 }

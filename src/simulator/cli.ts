@@ -1,6 +1,6 @@
-
 import { parseCliOptions } from './cliOptions.ts';
 import { startSimulator } from './simulator.ts';
+import { simulatorCliMessages } from './simulatorCliMessages.ts';
 
 async function main(): Promise<void> {
   const options = parseCliOptions(process.argv.slice(2));
@@ -26,7 +26,7 @@ async function main(): Promise<void> {
 
 main().catch((error: unknown) => {
   process.stderr.write(
-    `simulator: failed to start. ${error instanceof Error ? error.message : String(error)}\n`,
+    `simulator: ${simulatorCliMessages.startFailed({ reason: error instanceof Error ? error.message : String(error) })}\n`,
   );
   process.exitCode = 1;
 });

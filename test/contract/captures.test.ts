@@ -11,7 +11,7 @@ import type { RawRow } from '../../src/pve/values.ts';
 import { readingOf } from '../support/readings.ts';
 import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 
-/** Recorded answers of Proxmox VE; the folder is beside the project and may be absent. */
+/** Recorded Proxmox VE responses. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');
 const own = new URL('../support/fixtures/captures/', import.meta.url);
 
@@ -87,11 +87,7 @@ function replay(file: URL): void {
 }
 
 function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: string): void {
-  assert.deepEqual(
-    fleetRecordsSchema.parse(records),
-    records,
-    `${where}: records have the form of the contract`,
-  );
+  assert.deepEqual(fleetRecordsSchema.parse(records), records, `${where}: the records match the contract`);
   if (!Array.isArray(frame.rows)) return;
   const quorum = frame.rows.find((row) => row.type === 'quorum');
   const [cluster] = records.clusters;
@@ -122,9 +118,9 @@ function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: st
     assert.equal(cluster?.fencing.state, 'notOffered', where);
 }
 
-describe('recorded answers of Proxmox', () => {
+describe('recorded Proxmox responses', () => {
   for (const source of [own, folder]) {
     for (const name of jsonFilesOrSkip(source))
-      it(`${name} becomes records that say what the rows said`, () => replay(new URL(name, source)));
+      it(`${name} is converted to records that match its rows`, () => replay(new URL(name, source)));
   }
 });

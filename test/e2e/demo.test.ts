@@ -2,35 +2,49 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { findMarkedProcesses } from '../../scripts/lib/marked.mjs';
 import { ownMarker, waitUntil } from '../../scripts/lib/processes.ts';
+import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
+import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
+import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { launchWorkbench, type TreeRow, type Workbench } from './support/workbench.ts';
 
 const waitMs = 90_000;
 const guests = [160, 161, 162, 163, 164, 165];
 
-/** Run in the browser. The editor writes down its tabs every few seconds, and a reload brings back only those. */
-const remembersTab = (part: string): string => `(async () => {
-  const answer = (request) => new Promise((resolve) => { request.onsuccess = () => resolve(request.result); });
+/**
+ * Returns a browser script that checks whether the editor has saved a tab. It saves its tabs every few seconds, and a
+ * reload restores only saved ones.
+ */
+const hasSavedTab = (part: string): string => `(async () => {
+  const resultOf = (request) => new Promise((resolve) => { request.onsuccess = () => resolve(request.result); });
   for (const { name } of await indexedDB.databases()) {
     if (!name.startsWith('vscode-web-state-db')) continue;
-    const database = await answer(indexedDB.open(name));
-    const tabs = await answer(database.transaction('ItemTable').objectStore('ItemTable').get('memento/workbench.parts.editor'));
+    const database = await resultOf(indexedDB.open(name));
+    const tabs = await resultOf(database.transaction('ItemTable').objectStore('ItemTable').get('memento/workbench.parts.editor'));
     database.close();
     if (tabs?.includes('${part}')) return true;
   }
   return false;
 })()`;
 
-/** The editor writes the text of a document that is not saved down apart from its tab, a moment after it was changed. */
+/**
+ * Whether the editor has backed up an unsaved document. It does so shortly after an edit, separately from saving the
+ * tabs.
+ */
 function isBackedUp({ dataDir }: Workbench, text: string): boolean {
   return globSync(path.join(dataDir, 'data/User/Backups/*/untitled/*')).some((file) =>
     readFileSync(file, 'utf8').includes(text),
   );
 }
 
-/** Which of the extension's programs run below this test. */
-function runningPrograms(): string[] {
+/** Returns the names of the extension's child processes that this test has started. */
+function runningProcesses(): string[] {
   return findMarkedProcesses(ownMarker)
     .flatMap((pid) => {
       try {
@@ -39,7 +53,7 @@ function runningPrograms(): string[] {
           []
         );
       } catch {
-        // It ended meanwhile.
+        // The process has exited in the meantime.
         return [];
       }
     })
@@ -63,17 +77,20 @@ describe('the demo in a workbench', function () {
     );
     workbench = await launchWorkbench({ folder, viewport: { width: 1280, height: 900 } });
     await workbench.runCommand('Proxbox: Try the Demo');
-    await workbench.tree('Clusters').waitForRow('lab', ({ description }) => description.includes('quorate'));
+    await workbench
+      .tree('Clusters')
+      .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
   });
   after(async () => {
     await workbench.close();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const hasLostNode = ({ description }: TreeRow): boolean => description.includes('px-04');
+  const hasOfflineNode = ({ description }: TreeRow): boolean => description.includes('px-04');
 
-  it('goes on with a run, a pulled plug and the chosen person while the page is loaded anew', async () => {
+  it('keeps a run, a powered-off node and the selected identity across a reload', async () => {
     const { page } = workbench;
+    const applyButton = changeTextMessages.applyButton({ count: 6 });
     await workbench.runCommand('Proxbox: Pull the Plug…');
     await workbench.choose(/px-04/);
     await workbench.runCommand('Proxbox: Switch Identity…');
@@ -81,72 +98,74 @@ describe('the demo in a workbench', function () {
     await workbench.turnOnWrites('lab');
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.runCommand('Proxbox: Plan');
-    const planned = await workbench.webviewFrame('Plan: shop.proxbox-intent.yaml → lab');
-    await planned.getByText('Apply 6 Changes').first().waitFor({ timeout: waitMs });
+    const planned = await workbench.webviewFrame(
+      `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
+    );
+    await planned.getByText(applyButton).first().waitFor({ timeout: waitMs });
     await waitUntil(
-      'the editor to remember its tabs',
-      () => page.evaluate<boolean>(remembersTab('shop.proxbox')),
+      'the editor to save its tabs',
+      () => page.evaluate<boolean>(hasSavedTab('shop.proxbox')),
       waitMs,
     );
     await workbench.runCommand('Proxbox: Apply…');
-    await page.locator('.monaco-dialog-box').getByText('Apply 6 Changes', { exact: true }).click();
-    const title = 'Run: shop.proxbox-intent.yaml → lab';
-    const begun = await workbench.webviewFrame(title);
-    await begun
-      .getByText(/[0-4] of 6/)
+    await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
+    const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
+    const running = await workbench.webviewFrame(title);
+    await running
+      .getByText(messagePattern(planPageMessages.progress, { done: /[0-4]/, total: 6 }))
       .first()
       .waitFor({ timeout: waitMs });
     await page.reload({ timeout: waitMs });
     const frame = await workbench.webviewFrame(title);
     await frame
-      .getByText(/Applied: 6 of 6/)
+      .getByText(planPageMessages.resultApplied({ succeeded: 6, total: 6 }))
       .first()
       .waitFor({ timeout: waitMs });
-    await workbench.tree('Clusters').waitForRow('prod', hasLostNode);
+    await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
     await workbench.runCommand('Proxbox: Switch Identity…');
-    await workbench.choose(/tom\s*now/);
+    await workbench.choose(new RegExp(`tom\\s*${inOrder(extensionMessages.current()).source}`));
   });
 
-  it('brings a document that is not saved back once', async () => {
+  it('restores an unsaved document exactly once', async () => {
     const { page } = workbench;
     await workbench.runCommand('Proxbox: New Intent Document');
     await workbench.choose(/lab/);
     await waitUntil(
-      'the editor to remember its tabs',
-      () => page.evaluate<boolean>(remembersTab('new.proxbox')),
+      'the editor to save its tabs',
+      () => page.evaluate<boolean>(hasSavedTab('new.proxbox')),
       waitMs,
     );
-    await waitUntil('the editor to keep its text', () => isBackedUp(workbench, 'new-guest'), waitMs);
+    await waitUntil('the editor to back up the document', () => isBackedUp(workbench, 'new-guest'), waitMs);
     await page.reload({ timeout: waitMs });
     await page.locator('.view-line', { hasText: 'new-guest' }).first().waitFor({ timeout: waitMs });
-    await workbench.tree('Clusters').waitForRow('prod', hasLostNode);
+    await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
     assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
-  it('says why there is no Proxmox to open, and no certificate to review', async () => {
+  it('explains that it has no Proxmox web interface and no certificate to review', async () => {
     await workbench.runCommand('Proxbox: Open in Proxmox');
     await workbench.choose(/pve1/, 'pve1');
-    await workbench.notice(/This cluster is simulated, so there is no Proxmox to open/);
+    await workbench.notice(messagePattern(editorCommandMessages.simulatedHasNoProxmox));
     await workbench.runCommand('Proxbox: Review Certificate…');
-    await workbench.notice(/This applies to none of your connections/);
+    await workbench.notice(messagePattern(connectionSetupMessages.notApplicable));
   });
 
-  it('is the same one in a second tab', async () => {
+  it('is shared with a second browser tab', async () => {
     const second = await workbench.page.context().newPage();
     await second.goto(workbench.url, { timeout: waitMs });
     await second
       .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })
       .waitFor({ timeout: waitMs });
-    assert.deepEqual(runningPrograms(), ['aggregator', 'demo', 'simulator']);
+    assert.deepEqual(runningProcesses(), ['aggregator', 'demo', 'simulator']);
   });
 
-  it('leaves nothing running once it is removed, though a second tab is open', async () => {
+  it('stops all of its processes when it is removed, even with a second tab open', async () => {
     await workbench.page.bringToFront();
     await workbench.runCommand('Proxbox: Remove Demo');
     for (const page of workbench.page.context().pages())
       await page
         .locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' })
         .waitFor({ state: 'detached', timeout: waitMs });
-    await waitUntil('the programs of the demo to end', () => runningPrograms().length === 0, 30_000);
+    await waitUntil("the demo's processes to exit", () => runningProcesses().length === 0, 30_000);
   });
 });

@@ -3,13 +3,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { quorateText } from '../support/expectedTexts.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { launchWorkbench, Tree, type Workbench } from './support/workbench.ts';
 
 const waitMs = 90_000;
 const guests = [160, 161, 162, 163];
 
-describe('a workbench that is used every day', function () {
+describe('a workbench that is reloaded', function () {
   this.timeout(300_000);
   let folder: string;
   let simulator: Simulator;
@@ -34,7 +37,7 @@ describe('a workbench that is used every day', function () {
       `version: 1\ncluster: lab\nguests:\n${creates.join('\n')}\n`,
     );
     simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
-    // The third guest is being made while the page is loaded anew.
+    // Slow down the third guest, so that it is still being created during the reload.
     simulator.world
       .cluster('lab')
       .workers.faults.add({ kind: 'slow', type: 'qmcreate', vmid: Number(guests[2]), factor: 8 });
@@ -52,9 +55,9 @@ describe('a workbench that is used every day', function () {
   });
 
   const isQuorate = ({ description }: { readonly description: string }): boolean =>
-    /quorate 3\/3/.test(description);
+    description.includes(quorateText(3));
 
-  it('still has the keys of its connections after a reload, and in a second tab', async () => {
+  it('keeps the credentials of its connections after a reload and in a second tab', async () => {
     await workbench.tree('Clusters').waitForRow('lab', isQuorate);
     await workbench.page.reload({ timeout: waitMs });
     await workbench.tree('Clusters').waitForRow('lab', isQuorate);
@@ -65,26 +68,29 @@ describe('a workbench that is used every day', function () {
     await second.close();
   });
 
-  it('finds a run again that goes on while the page is loaded anew', async () => {
+  it('resumes following a run after a reload', async () => {
     const { page } = workbench;
+    const applyButton = changeTextMessages.applyButton({ count: 4 });
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.turnOnWrites('lab');
     await page.locator('.tab', { hasText: 'shop.proxbox-intent.yaml' }).first().click();
     await workbench.runCommand('Proxbox: Plan');
-    const planned = await workbench.webviewFrame('Plan: shop.proxbox-intent.yaml → lab');
-    await planned.getByText('Apply 4 Changes').first().waitFor({ timeout: waitMs });
+    const planned = await workbench.webviewFrame(
+      `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
+    );
+    await planned.getByText(applyButton).first().waitFor({ timeout: waitMs });
     await workbench.runCommand('Proxbox: Apply…');
-    await page.locator('.monaco-dialog-box').getByText('Apply 4 Changes', { exact: true }).click();
-    const title = 'Run: shop.proxbox-intent.yaml → lab';
-    const begun = await workbench.webviewFrame(title);
-    await begun
-      .getByText(/2 of 4/)
+    await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
+    const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
+    const running = await workbench.webviewFrame(title);
+    await running
+      .getByText(planPageMessages.progress({ done: 2, total: 4 }))
       .first()
       .waitFor({ timeout: waitMs });
     await page.reload({ timeout: waitMs });
     const frame = await workbench.webviewFrame(title);
     await frame
-      .getByText(/Applied: 4 of 4/)
+      .getByText(planPageMessages.resultApplied({ succeeded: 4, total: 4 }))
       .first()
       .waitFor({ timeout: waitMs });
     await workbench.screenshot('run-after-reload');

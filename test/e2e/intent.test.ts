@@ -4,7 +4,26 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
+import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
+import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
+import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
+import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
+import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
+import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';
+import { rollbackRequestMessages } from '../../src/ui/changes/rollbackRequestMessages.ts';
+import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { vmLabel, vmOnCluster } from '../support/guestLabels.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
@@ -35,7 +54,7 @@ guests:
     reason: the auditors have their copy
 `;
 
-describe('changing guests with two people', function () {
+describe('changing guests with two-person approval', function () {
   this.timeout(240_000);
   let workbench: Workbench;
   let folder: string;
@@ -72,130 +91,163 @@ describe('changing guests with two people', function () {
   const choose = (label: RegExp, filter?: string): Promise<void> => workbench.choose(label, filter);
   const type = (title: RegExp, text: string): Promise<void> => workbench.answerBox(title, text);
   const notice = (expected: RegExp): Promise<void> => workbench.notice(expected);
-  const deletions = () => workbench.tree('Approvals');
-  const planFrame = () => workbench.webviewFrame('Plan: shop.proxbox-intent.yaml → lab');
+  const approvals = () => workbench.tree('Approvals');
+  const planFrame = () =>
+    workbench.webviewFrame(`${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`);
+  const runFrame = () =>
+    workbench.webviewFrame(`${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`);
+  const applyButton = changeTextMessages.applyButton({ count: 3 });
+  const approvedByTom = requestStateMessages.approved({ approver: 'tom' });
+  const oldWiki = vmOnCluster('lab', 105, 'old-wiki');
+  const database = vmOnCluster('lab', 103, 'db-01');
 
-  it('plans a document against the live cluster, with writes still off', async () => {
-    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes('quorate'));
+  it('plans a document against the live cluster while writes are off', async () => {
+    await workbench
+      .tree('Clusters')
+      .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.page.locator('.codelens-decoration').first().waitFor({ timeout: waitMs });
     await workbench.runCommand('Proxbox: Plan');
-    const text = await textWith(await planFrame(), /1 create · 1 update · 1 delete by request/);
-    assert.match(text, /Apply is off: writes off/);
+    const counts = [
+      changeTextMessages.createCount,
+      changeTextMessages.updateCount,
+      changeTextMessages.deleteCount,
+    ]
+      .map((format) => format({ count: 1 }))
+      .join(', ');
+    const text = await textWith(await planFrame(), inOrder(counts));
+    assert.match(text, messagePattern(planPageMessages.enableWritesToApply));
     await workbench.screenshot('intent-plan-writes-off');
   });
 
-  it('opens writes for one cluster only after the phrase was typed', async () => {
+  it('enables writes for a cluster only after the phrase is typed', async () => {
     await workbench.runCommand('Proxbox: Turn On Writes…');
     await choose(/lab/);
-    await type(/Turn On Writes on/, 'yes');
-    await workbench.quickInput().getByText('That is not the phrase.').waitFor({ timeout: waitMs });
-    await type(/Turn On Writes on/, writesPhrase);
-    await notice(/writes to lab are on/);
+    await type(messagePattern(changeTextMessages.enableWritesTitle), 'yes');
+    await workbench.quickInput().getByText(changeTextMessages.phraseMismatch()).waitFor({ timeout: waitMs });
+    await type(messagePattern(changeTextMessages.enableWritesTitle), writesPhrase);
+    await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
     await workbench.runCommand('Proxbox: Plan');
-    await textWith(await planFrame(), /Apply 3 Changes/);
+    await textWith(await planFrame(), inOrder(applyButton));
     await workbench.screenshot('intent-plan');
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`shows the plan in ${theme}`, async () => {
       await workbench.setTheme(theme);
-      await textWith(await planFrame(), /Apply 3 Changes/);
+      await textWith(await planFrame(), inOrder(applyButton));
       await workbench.screenshot(`intent-plan-${theme}`);
     });
 
-  it('applies it after one question, and turns the deletion into a request', async () => {
+  it('applies the plan after one confirmation, and turns the deletion into a request', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Apply…');
     const dialog = workbench.page.locator('.monaco-dialog-box');
     await dialog.waitFor({ timeout: waitMs });
     const question = (await dialog.textContent()) ?? '';
-    assert.match(question, /Nothing is destroyed: a deletion becomes a request/);
+    assert.match(question, messagePattern(changeTextMessages.deletionsNeedApproval));
     await workbench.screenshot('intent-apply-question');
-    await dialog.getByText('Apply 3 Changes', { exact: true }).click();
-    const frame = await workbench.webviewFrame('Run: shop.proxbox-intent.yaml → lab');
-    await textWith(frame, /waiting for a second person/);
-    await textWith(frame, /applied/);
+    await dialog.getByText(applyButton, { exact: true }).click();
+    const frame = await runFrame();
+    await textWith(frame, messagePattern(requestStateMessages.awaitingApproval));
+    await textWith(frame, messagePattern(runStateMessages.applied));
     await workbench.screenshot('intent-run');
-    await deletions().waitForRow('105 old-wiki', ({ description }) => /by mira/.test(description));
-    assert.ok((await deletions().labels()).includes('Waiting for others'));
+    await approvals().waitForRow('105 old-wiki', ({ description }) =>
+      description.includes(approvalViewMessages.byUser({ user: 'mira' })),
+    );
+    assert.ok((await approvals().labels()).includes(approvalViewMessages.groupOthers()));
   });
 
-  it('refuses the requester, with the reason beside the button', async () => {
-    await deletions().click('105 old-wiki');
-    const frame = await workbench.webviewFrame('Deletion request 1');
-    const text = await textWith(frame, /You asked for this, so somebody else decides\./);
+  it('does not let the requester approve, and shows the reason next to the button', async () => {
+    await approvals().click('105 old-wiki');
+    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
+    const text = await textWith(frame, messagePattern(approvalRequestMessages.ownRequest));
     assert.match(text, /the auditors have their copy/);
-    assert.match(text, /four eyes enforced by the server/);
-    assert.equal(await frame.locator('vscode-button[disabled]', { hasText: 'Approve' }).count(), 1);
+    assert.match(text, messagePattern(approvalViewMessages.fourEyesEnforced));
+    assert.equal(
+      await frame.locator('vscode-button[disabled]', { hasText: requestPageMessages.approve() }).count(),
+      1,
+    );
     await workbench.screenshot('deletion-own');
     await workbench.runCommand('Proxbox: Approve Request…');
-    await notice(/There is no request that you may approve/);
+    await notice(messagePattern(approvalCommandMessages.noneToApprove));
   });
 
-  it('lets a second person approve and execute, with the guest typed each time', async () => {
+  it("lets a second person approve and execute by typing the guest's VMID and name", async () => {
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
-    await deletions().waitForRow('Needs my decision');
-    await deletions().waitForRow('You are tom');
-    const frame = await workbench.webviewFrame('Deletion request 1');
-    await textWith(frame, /needs your decision/);
+    await approvals().waitForRow(approvalViewMessages.groupMine());
+    await approvals().waitForRow(approvalViewMessages.approver({ user: 'tom' }));
+    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
+    await textWith(frame, messagePattern(requestStateMessages.needsYourApproval));
     await workbench.screenshot('deletion-second-person');
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/old-wiki/);
-    await type(/Approve Deletion/, '104');
-    await workbench
-      .quickInput()
-      .getByText('That is not the VMID of this guest.')
-      .waitFor({ timeout: waitMs });
-    await type(/Approve Deletion/, '105');
-    await deletions().waitForRow('105 old-wiki', ({ description }) => /approved by tom/.test(description));
+    await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
+    await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor({ timeout: waitMs });
+    await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
+    await approvals().waitForRow('105 old-wiki', ({ description }) => description.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/old-wiki/);
-    await type(/Destroy/, 'old-wiki');
-    await notice(/old-wiki: destroyed/);
-    await textWith(frame, /destroyed by tom|destroyed/);
+    await type(messagePattern(destroyRequestMessages.command, { guest: oldWiki }), 'old-wiki');
+    await notice(
+      messagePattern(requestStateMessages.result, {
+        guest: oldWiki,
+        state: destroyRequestMessages.succeeded(),
+      }),
+    );
+    await textWith(frame, messagePattern(destroyRequestMessages.succeeded));
     await workbench.screenshot('deletion-destroyed');
     await workbench.runCommand('Proxbox: Show Plan');
-    const run = await workbench.webviewFrame('Run: shop.proxbox-intent.yaml → lab');
-    await textWith(run, /old-wiki\s*destroyed/);
+    const row = `${inOrder(vmLabel(105, 'old-wiki')).source}\\s*${messagePattern(destroyRequestMessages.succeeded).source}`;
+    await textWith(await runFrame(), new RegExp(row));
   });
 
-  it('rolls a guest back to a snapshot, once the second person agreed', async () => {
+  it('rolls a guest back to a snapshot after a second person approves', async () => {
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/mira/);
-    await deletions().waitForRow('You are mira');
+    await approvals().waitForRow(approvalViewMessages.approver({ user: 'mira' }));
     await workbench.runCommand('Proxbox: Roll Back to Snapshot…');
     await choose(/db-01/, 'db-01');
     await workbench.quickInput().getByText('before-upgrade').waitFor({ timeout: waitMs });
     await workbench.screenshot('rollback-choice');
     await choose(/before-upgrade/);
-    await type(/Ask to Roll Back/, 'the upgrade broke the search');
-    const frame = await workbench.webviewFrame('Rollback request 2');
-    await textWith(frame, /since the snapshot is lost/);
+    await type(
+      messagePattern(approvalCommandMessages.rollbackTitle, { snapshot: 'before-upgrade' }),
+      'the upgrade broke the search',
+    );
+    const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 2 }));
+    await textWith(frame, messagePattern(approvedActionMessages.dataLost));
     await workbench.screenshot('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
-    await deletions().waitForRow('103 db-01', ({ description }) => /to before-upgrade/.test(description));
+    await approvals().waitForRow('103 db-01', ({ description }) =>
+      messagePattern(changeTextMessages.withSnapshot, { snapshot: 'before-upgrade' }).test(description),
+    );
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/db-01/);
-    await type(/Approve Rollback/, '103');
-    await deletions().waitForRow('103 db-01', ({ description }) => /approved by tom/.test(description));
+    await type(messagePattern(rollbackRequestMessages.approveTitle, { guest: database }), '103');
+    await approvals().waitForRow('103 db-01', ({ description }) => description.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/db-01/);
-    await type(/Roll Back/, 'db-01');
-    await notice(/db-01: rolled back/);
+    await type(messagePattern(rollbackRequestMessages.command, { guest: database }), 'db-01');
+    await notice(
+      messagePattern(requestStateMessages.result, {
+        guest: database,
+        state: rollbackRequestMessages.succeeded(),
+      }),
+    );
     await workbench.screenshot('rollback-done');
   });
 
-  it('has removed the guest from the cluster, and a journal that is whole', async () => {
+  it('has removed the guest from the cluster and left the journal intact', async () => {
     const input = workbench.quickInput().locator('input').first();
     const hits = (text: string) => workbench.quickInput().locator('.monaco-list-row', { hasText: text });
-    // The HA manager forgets a resource in its next round; what was found is not found anew by itself.
+    // The HA manager drops the resource in its next cycle, and search results do not refresh by themselves.
     await waitUntil(
-      'the guest to be gone from the console',
+      'the guest to disappear from the search',
       async () => {
-        // A page that takes the focus back late closes the search.
+        // A page that takes the focus late closes the search.
         if (!(await input.isVisible())) await workbench.runCommand('Proxbox: Search Everything…');
         await input.fill('web-1', { timeout: 3_000 });
         await hits('web-1').first().waitFor({ timeout: 5_000 });
@@ -209,19 +261,29 @@ describe('changing guests with two people', function () {
     await workbench.page.keyboard.press('Escape');
     await workbench.quickInput().waitFor({ state: 'hidden', timeout: waitMs });
     await workbench.runCommand('Proxbox: Verify Audit Journal');
-    await notice(/Demo: the journal is intact, \d+ rows/);
+    await notice(messagePattern(editorCommandMessages.journalIntact, { name: 'Demo', count: /\d+/ }));
     const logs = workbench.readLogs();
     assert.ok(!/x-proxbox-api-key/i.test(logs));
   });
 
-  it('foresees the loss of a node, and asks anew when another is chosen', async () => {
+  it('predicts a node failure, and updates the prediction when another node is selected', async () => {
     await workbench.runCommand('Proxbox: What If…');
     await choose(/pve3/);
-    const frame = await workbench.webviewFrame('What if pve3 fails on lab');
-    await textWith(frame, /Quorum holds with 2 votes, 2 needed/);
-    await textWith(frame, /Group dongle allows only pve3/);
+    const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'pve3', count: 1, cluster: 'lab' });
+    const frame = await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`);
+    await textWith(
+      frame,
+      messagePattern(predictionPageMessages.quorumHoldsWithVotes, { votes: 2, needed: 2 }),
+    );
+    await textWith(
+      frame,
+      messagePattern(predictionMessages.groupAllowsOnly, { group: 'dongle', nodes: 'pve3' }),
+    );
     await workbench.screenshot('what-if');
     await frame.getByLabel('pve2', { exact: true }).check();
-    await textWith(frame, /Quorum is lost with 1 vote, 2 needed/);
+    await textWith(
+      frame,
+      messagePattern(predictionPageMessages.quorumLostWithVotes, { votes: 1, needed: 2 }),
+    );
   });
 });

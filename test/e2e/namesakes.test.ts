@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { labelMessages } from '../../src/domain/text/labelMessages.ts';
+import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const waitMs = 90_000;
+const demoLab = `lab (${labelMessages.demoCluster()})`;
 
-describe('the demo beside a real cluster of the same name', function () {
+describe('the demo next to a real cluster with the same name', function () {
   this.timeout(300_000);
   let simulator: Simulator;
   let workbench: Workbench;
@@ -17,46 +25,57 @@ describe('the demo beside a real cluster of the same name', function () {
       settings: { 'proxbox.connections': [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }] },
     });
     await workbench.openViewContainer('Proxbox');
-    await connectNodes(workbench, simulator, 'lab', { row: 'lab (demo)' });
-    await workbench.tree('Clusters').waitForRow('lab', ({ description }) => description.includes('quorate'));
+    await connectNodes(workbench, simulator, 'lab', { row: demoLab });
+    await workbench
+      .tree('Clusters')
+      .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
   });
   after(async () => {
     await workbench.close();
     await simulator.close();
   });
 
-  it('gets the document that was begun for it, and is named in plan, question and run', async () => {
+  it('receives the document that was created for it, and is named in the plan, confirmation and run', async () => {
     await workbench.runCommand('Proxbox: Turn On Writes…');
-    await workbench.choose(/lab \(demo\)/);
-    await workbench.answerBox(/Turn On Writes on Demo/, writesPhrase);
-    await workbench.notice(/writes to lab \(demo\) are on/);
-    await planNew(/lab \(demo\)/, 'lab (demo)');
+    await workbench.choose(inOrder(demoLab));
+    await workbench.answerBox(
+      messagePattern(changeTextMessages.enableWritesTitle, { connection: 'Demo' }),
+      writesPhrase,
+    );
+    await workbench.notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }));
+    await planNew(inOrder(demoLab), demoLab);
     await workbench.runCommand('Proxbox: Apply…');
-    const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: 'Apply 1 change to lab (demo)?' });
-    await dialog.getByText('Apply 1 Change', { exact: true }).click({ timeout: waitMs });
-    const run = await workbench.webviewFrame('Run: new.proxbox-intent.yaml → lab (demo)');
+    const dialog = workbench.page.locator('.monaco-dialog-box', {
+      hasText: changeTextMessages.applyQuestion({ count: 1, cluster: demoLab }),
+    });
+    await dialog
+      .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })
+      .click({ timeout: waitMs });
+    const run = await workbench.webviewFrame(
+      `${planPageMessages.runTitle()}: new.proxbox-intent.yaml → ${demoLab}`,
+    );
     await run
-      .getByText(/Applied: 1 of 1/)
+      .getByText(planPageMessages.resultApplied({ succeeded: 1, total: 1 }))
       .first()
       .waitFor({ timeout: waitMs });
     assert.ok(!simulator.world.cluster('lab').world.guests.has(100));
   });
 
-  it('leaves neither its run nor its cluster to the next new document', async () => {
+  it('does not pass its run or its cluster on to the next new document', async () => {
     await workbench.runCommand('View: Close All Editors');
     await workbench.page.getByRole('button', { name: "Don't Save" }).click({ timeout: waitMs });
-    await planNew(/lab\s*quorate/, 'lab');
+    await planNew(new RegExp(`lab\\s*${messagePattern(quorumStateMessages.quorate).source}`), 'lab');
   });
 
   async function planNew(row: RegExp, cluster: string): Promise<void> {
     await workbench.runCommand('Proxbox: New Intent Document');
     await workbench.choose(row);
-    const lenses = workbench.page.locator('.codelens-decoration', { hasText: 'not planned' });
+    const lenses = workbench.page.locator('.codelens-decoration', { hasText: planPageMessages.notPlanned() });
     await lenses.waitFor({ timeout: waitMs });
     await workbench.runCommand('Proxbox: Plan');
-    await workbench.webviewFrame(`Plan: new.proxbox-intent.yaml → ${cluster}`);
+    await workbench.webviewFrame(`${planPageMessages.planTitle()}: new.proxbox-intent.yaml → ${cluster}`);
     await workbench.page
-      .locator('.codelens-decoration', { hasText: '1 create' })
+      .locator('.codelens-decoration', { hasText: changeTextMessages.createCount({ count: 1 }) })
       .waitFor({ timeout: waitMs });
   }
 });

@@ -1,15 +1,37 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
+import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
+import { verbWords } from '../../src/domain/text/verbWords.ts';
+import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
+import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
+import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
+import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
+import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { containerLabel, vmLabel } from '../support/guestLabels.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { terminalText } from './support/terminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const waitMs = 60_000;
-const mostSteps = 3;
+const maxSteps = 3;
+const netbox = containerLabel(251, 'netbox');
 
-/** Each job begins at the row that shows the guest, node or cluster. A step is a choice in a menu or list, or an answer. */
-describe('everyday jobs from the row where the trouble shows', function () {
+/**
+ * Each job starts at the row of a guest, node or cluster. A step is one selection in a menu or list, or one answer to
+ * a prompt.
+ */
+describe('everyday jobs, started from a row of the tree', function () {
   this.timeout(300_000);
   let simulator: Simulator;
   let workbench: Workbench;
@@ -23,7 +45,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
       settings: {
         'security.workspace.trust.enabled': false,
         'proxbox.notifications.guests': false,
-        // Text as elements, which a test can read.
+        // Render the terminal as DOM elements, so that the test can read its text.
         'terminal.integrated.gpuAcceleration': 'off',
       },
       viewport: { width: 1300, height: 1300 },
@@ -34,8 +56,8 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await workbench.turnOnWrites('lab');
     await clusters().collapse('edge-01');
     await clusters().expand('lab');
-    await clusters().expand('Nodes');
-    await clusters().expand('Guests without HA');
+    await clusters().expand(treeMessages.nodes());
+    await clusters().expand(treeMessages.guestsWithoutHa());
   });
   beforeEach(() => {
     steps = 0;
@@ -43,9 +65,9 @@ describe('everyday jobs from the row where the trouble shows', function () {
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') {
       await workbench.screenshot('operate-failure');
-      // A menu or list that is still open would take the clicks of the next job.
+      // A menu or list that is still open would intercept the clicks of the next job.
       for (let open = 0; open < 3; open += 1) await workbench.page.keyboard.press('Escape');
-    } else assert.ok(steps > 0 && steps <= mostSteps, `${steps} steps`);
+    } else assert.ok(steps > 0 && steps <= maxSteps, `${steps} steps`);
   });
   after(async () => {
     await workbench.close();
@@ -82,58 +104,63 @@ describe('everyday jobs from the row where the trouble shows', function () {
     steps += 1;
     await workbench.choose(label, filter);
   };
-  const says = (expected: RegExp, withinMs?: number): Promise<void> => workbench.notice(expected, withinMs);
-  const shows = async (row: string, state: string): Promise<void> => {
+  const expectNotification = (expected: RegExp, withinMs?: number): Promise<void> =>
+    workbench.notice(expected, withinMs);
+  const expectState = async (row: string, state: string): Promise<void> => {
     await clusters().waitForRow(row, ({ description }) => description.includes(state));
   };
 
   it('shuts a guest down', async () => {
     await menu('251 netbox', 'Shut Down…');
-    await answer(/Its services are down until somebody starts it again/, 'Shut Down');
-    await says(/ct 251 netbox: Shut down/);
-    await shows('251 netbox', 'stopped');
+    await answer(messagePattern(guestOperationMessages.shutdownWarning), verbWords.shutdown.title);
+    await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
+    await expectState('251 netbox', guestStateMessages.stopped());
   });
 
   it('starts a guest', async () => {
     await menu('251 netbox', 'Start');
-    await says(/ct 251 netbox: Started/);
-    await shows('251 netbox', 'running');
+    await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.started()}`));
+    await expectState('251 netbox', guestStateMessages.running());
   });
 
   it('restarts a guest', async () => {
     await menu('251 netbox', 'Reboot…');
-    await answer(/Its services are down until it is back/, 'Reboot');
-    await says(/ct 251 netbox: Restarted/);
+    await answer(messagePattern(guestOperationMessages.rebootWarning), verbWords.reboot.title);
+    await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
 
   it('starts a guest that should be running', async () => {
-    // Nobody has asked this one to stop.
+    // Stop the guest without a Proxmox task.
     Object.assign(guest(250), { status: 'stopped', startedAtMs: null });
-    await shows('250 tools', 'stopped by itself');
+    await expectState('250 tools', guestStateMessages.stoppedUnexpectedly());
     await menu('250 tools', 'Start');
-    await says(/ct 250 tools: Started/);
-    await shows('250 tools', 'running');
+    await expectNotification(inOrder(`${containerLabel(250, 'tools')}: ${guestOperationMessages.started()}`));
+    await expectState('250 tools', guestStateMessages.running());
   });
 
   it('takes a snapshot before a change', async () => {
     await menu('251 netbox', 'Take Snapshot…');
-    const box = workbench.quickInput().filter({ hasText: /Take Snapshot/ });
+    const box = workbench.quickInput().filter({ hasText: verbWords.snapshot.title });
     await box.waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-snapshot');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await says(/Snapshot before-\d{4}-\d\d-\d\d-\d{4} taken/);
+    await expectNotification(
+      messagePattern(guestOperationMessages.snapshotTaken, { name: /before-\d{4}-\d\d-\d\d-\d{4}/ }),
+    );
   });
 
-  it('moves a guest to the node with the most memory left', async () => {
+  it('migrates a guest to the node with the most free memory', async () => {
     await menu('251 netbox', 'Migrate…');
-    const list = workbench.quickInput().getByText(/of memory free afterwards/);
+    const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
     await list.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await answer(/moved and started again/, 'Migrate');
-    await says(/ct 251 netbox: Moved to pve\d/);
+    await answer(messagePattern(haImpactMessages.restartsOne), verbWords.migrate.title);
+    await expectNotification(
+      inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
+    );
   });
 
   it('opens the console of a guest', async () => {
@@ -157,34 +184,41 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await entry('Add to HA…').waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-ha-menu');
     await entry('Add to HA…').click();
-    await pick(/No group/);
-    await says(/ct 251 netbox: HA manages it now/);
+    await pick(messagePattern(haCommandMessages.noGroup));
+    await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
 
-  it('says why HA gave up on a guest, and clears the error', async () => {
+  it('shows why a guest is in the HA error state, and clears the error', async () => {
     const { world } = simulator;
     const task = lab().tasks.start('pve3', 'qmstart', '104', world.nowMs);
     lab().tasks.finish(task, world.nowMs + 1_000, 'no such dongle');
-    world.command('lab', (behaviour, nowMs) =>
-      behaviour.setHaResource('vm:104', { crmState: 'error' }, nowMs),
-    );
+    world.command('lab', (behavior, nowMs) => behavior.setHaResource('vm:104', { crmState: 'error' }, nowMs));
     await waitUntil(
       'the error',
-      async () => (await offered('vm:104 cad-licence')).includes('Recover from HA Error…'),
+      async () => (await menuLabels('vm:104 cad-licence')).includes('Recover from HA Error…'),
       waitMs,
     );
     await menu('vm:104 cad-licence', 'Recover from HA Error…');
     // If the tree is redrawn while the menu is open, the editor drops the row and the command asks for the guest.
-    const picker = workbench.page.getByPlaceholder('Recover which guest?');
+    const picker = workbench.page.getByPlaceholder(editorCommandMessages.selectGuestToRecover());
     await picker.or(workbench.page.locator('.monaco-dialog-box')).first().waitFor({ timeout: waitMs });
     if (await picker.isVisible()) await pick(/104 cad-licence/);
-    await answer(/qmstart at \d\d:\d\d failed, no such dongle/, 'Recover');
-    await says(/cad-licence: HA has it started/);
+    await answer(
+      messagePattern(haImpactMessages.taskFailedAt, {
+        task: 'qmstart',
+        time: /\d\d:\d\d/,
+        status: 'no such dongle',
+      }),
+      haCommandMessages.recover(),
+    );
+    await expectNotification(
+      inOrder(`${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}`),
+    );
   });
 
-  it('finds the tasks that failed last night, with the log of one', async () => {
+  it('lists the failed tasks and opens the log of one', async () => {
     await menu('lab', 'Failed Tasks');
-    const page = await workbench.webviewFrame('Failed tasks');
+    const page = await workbench.webviewFrame(failedTaskMessages.title());
     const row = page.locator('tbody tr', { hasText: 'no such dongle' }).first();
     await row.waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-failed-tasks');
@@ -198,7 +232,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('finds the cluster with the least memory', async () => {
     await command('Proxbox: Capacity');
-    const page = await workbench.webviewFrame('Capacity');
+    const page = await workbench.webviewFrame(capacityMessages.title());
     const first = page.locator('#clusters tbody tr[data-id]').first();
     await first.filter({ hasText: 'edge' }).waitFor({ timeout: waitMs });
   });
@@ -209,17 +243,17 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await workbench.page.locator('.tab', { hasText: 'netbox' }).first().waitFor({ timeout: waitMs });
   });
 
-  it('has everything off in the menu of a guest that a backup holds, and says so', async () => {
+  it('disables the operations of a guest that a backup has locked', async () => {
     guest(251).lock = 'backup';
-    // It has HA by now.
-    await clusters().expand('HA Resources');
-    await shows('ct:251 netbox', 'locked (backup)');
-    assert.ok((await offered('ct:251 netbox')).includes('Unlock…'));
+    // An earlier test has added the guest to HA.
+    await clusters().expand(treeMessages.haResources());
+    await expectState('ct:251 netbox', guestStateMessages.locked({ lock: 'backup' }));
+    assert.ok((await menuLabels('ct:251 netbox')).includes('Unlock…'));
     await clusters().openContextMenu('ct:251 netbox');
-    const off = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
-    await off.first().waitFor({ timeout: waitMs });
+    const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
+    await disabled.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-locked');
-    const labels = (await off.allInnerTexts()).map((text) => text.trim());
+    const labels = (await disabled.allInnerTexts()).map((text) => text.trim());
     assert.ok(labels.includes('Shut Down…') && !labels.includes('Unlock…'), labels.join());
     await workbench.page.keyboard.press('Escape');
     guest(251).lock = null;
@@ -232,39 +266,47 @@ describe('everyday jobs from the row where the trouble shows', function () {
       workbench,
       /ssh root@127\.1\.0\.1 ha-manager crm-command node-maintenance enable pve1/,
     );
-    // Enter would send it to a real node: the shell is played here.
+    // Pressing Enter would connect to a real node, so the simulator performs the command instead.
     steps += 1;
     const maintain = (isOn: boolean) =>
-      simulator.world.command('lab', (behaviour, nowMs) => behaviour.setNodeMaintenance('pve1', isOn, nowMs));
+      simulator.world.command('lab', (behavior, nowMs) => behavior.setNodeMaintenance('pve1', isOn, nowMs));
     maintain(true);
-    await shows('pve1', 'drained');
+    await expectState('pve1', nodeStateMessages.drained());
     maintain(false);
-    await shows('pve1', 'active');
+    await expectState('pve1', haStackStateMessages.lrmActive());
   });
 
-  it('drains a node after its name was typed, and knows the way back', async () => {
-    const there = (): string =>
+  it('drains a node after its name is typed, and brings the guests back', async () => {
+    const guestsOnNode = (): string =>
       [...(lab().guestsByNode.get('pve2') ?? [])]
         .map(({ vmid }) => vmid)
         .sort()
         .join();
-    const before = there();
+    const before = guestsOnNode();
     await menu('pve2', 'Drain Node…');
-    await answer(/Drain pve2\?/, 'Drain…');
-    await typeName(/Drain pve2/, 'pve2');
-    // HA takes up its orders in its own time.
-    await says(/(\d+) of \1 guests done\./, 180_000);
+    await answer(
+      messagePattern(operationCommandMessages.drainQuestion, { node: 'pve2' }),
+      operationCommandMessages.drainButton(),
+    );
+    await typeName(messagePattern(operationCommandMessages.drainTitle, { node: 'pve2' }), 'pve2');
+    // HA processes its requests asynchronously, so this can take a while.
+    const counts = messagePattern(runStateMessages.guestsCompleted, { succeeded: /(\d+)/, total: 'TOTAL' });
+    const allCompleted = new RegExp(counts.source.replace('TOTAL', '\\1'));
+    await expectNotification(allCompleted, 180_000);
     await workbench.screenshot('operate-drained');
-    assert.notEqual(there(), before);
-    assert.ok(steps <= mostSteps);
+    assert.notEqual(guestsOnNode(), before);
+    assert.ok(steps <= maxSteps);
     steps = 0;
     await menu('pve2', 'Bring Guests Back…');
-    await answer(/Bring guests back to pve2/, 'Bring Back');
-    await waitUntil('the guests to be back', async () => there() === before, 180_000);
+    await answer(
+      messagePattern(operationCommandMessages.returnTitle, { node: 'pve2' }),
+      operationCommandMessages.returnButton(),
+    );
+    await waitUntil('the guests to be back', async () => guestsOnNode() === before, 180_000);
   });
 
-  /** What the menu of a row offers. */
-  async function offered(row: string): Promise<string[]> {
+  /** Returns the labels in a row's context menu. */
+  async function menuLabels(row: string): Promise<string[]> {
     const labels = await clusters().openContextMenu(row);
     await workbench.page.keyboard.press('Escape');
     await workbench.page.locator('.monaco-menu').first().waitFor({ state: 'hidden' });

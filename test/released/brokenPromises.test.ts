@@ -10,26 +10,26 @@ const guest = {
 const answer = (schema: object): string[] => schemaPromises('GET /x', schema, 'answer');
 const request = (schema: object): string[] => schemaPromises('POST /x', schema, 'request');
 
-describe('the check of promises', () => {
-  it('lets additions pass', () => {
+describe('the compatibility check', () => {
+  it('allows additions', () => {
     const more = { ...guest, properties: { ...guest.properties, extra: { type: 'string' } } };
     assert.deepEqual(brokenPromises(answer(guest), answer(more)), []);
     assert.deepEqual(brokenPromises(request(guest), request(more)), []);
     assert.deepEqual(brokenPromises(['Command a'], ['Command a', 'Command b']), []);
   });
 
-  it('names a command, and a field of an answer, that went', () => {
+  it('reports a removed command and a removed response field', () => {
     assert.deepEqual(brokenPromises(['Command a'], ['Command b']), ['No longer true: Command a']);
     const less = { ...guest, properties: { id: { type: 'number' } } };
     assert.deepEqual(brokenPromises(answer(guest), answer(less)), ['GET /x no longer gives note']);
   });
 
-  it('misses a whole reply only if its schema was known', () => {
+  it('reports a removed response only if its schema was known', () => {
     assert.deepEqual(brokenPromises(answer({}), []), []);
     assert.deepEqual(brokenPromises(answer({ type: 'array' }), []), ['GET /x no longer gives value']);
   });
 
-  it('names a route that lets in others, except those with a permission that is new', () => {
+  it("reports a change in a route's permissions, except for new permissions", () => {
     const then = ['GET /keys lets in admin', 'GET /x lets in admin, view'];
     assert.deepEqual(
       brokenPromises(then, ['GET /keys lets in admin, robot', 'GET /x lets in admin, view']),
@@ -41,7 +41,7 @@ describe('the check of promises', () => {
     ]);
   });
 
-  it('names a field that is not always there any more, or has another type', () => {
+  it('reports a field that became optional or changed its type', () => {
     assert.deepEqual(brokenPromises(answer(guest), answer({ ...guest, required: [] })), [
       'GET /x no longer always gives id',
     ]);
@@ -51,7 +51,7 @@ describe('the check of promises', () => {
     ]);
   });
 
-  it('names what a request must have now, and what it may not have any more', () => {
+  it('reports new requirements and narrower limits in a request', () => {
     const demanding = {
       ...guest,
       properties: { ...guest.properties, why: { type: 'string' } },
@@ -76,7 +76,7 @@ describe('the check of promises', () => {
     ]);
   });
 
-  it('sees through references and kinds of objects', () => {
+  it('resolves references and unions', () => {
     const kinds = {
       $ref: '#/$defs/any',
       $defs: {

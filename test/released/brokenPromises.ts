@@ -1,5 +1,7 @@
 import type { Verb } from './schemaPromises.ts';
 
+/** Compares the recorded interface of a release with the current one. */
+
 interface Field {
   readonly where: string;
   readonly verb: Verb;
@@ -7,7 +9,7 @@ interface Field {
   readonly types: readonly string[];
 }
 
-/** Reads a line of schemaPromises.ts; every other line is a plain fact that must stay as it is. */
+/** Parses a line from schemaPromises.ts. Any other line is a fact that must stay unchanged. */
 function readField(line: string): Field | null {
   const match = /^(.+?) (gives|may give|needs|takes) (\S+): (.*)$/.exec(line);
   if (match === null) return null;
@@ -19,7 +21,7 @@ const isAnswer = ({ verb }: Field): boolean => verb === 'gives' || verb === 'may
 const keyOf = (field: Field): string =>
   `${field.where}\n${isAnswer(field) ? 'answer' : 'request'}\n${field.path}`;
 
-/** Limits of what is taken, such as `maximum=5`; where several kinds of value are taken, the widest. */
+/** Returns a limit such as `maximum=5`. If several types are accepted, it returns the widest. */
 function limitOf(types: readonly string[], name: string): number {
   const limits = types
     .filter((type) => type.startsWith(`${name}=`))
@@ -28,7 +30,7 @@ function limitOf(types: readonly string[], name: string): number {
   return Math.max(...limits, limits.length === 0 ? Infinity : -Infinity);
 }
 
-/** Limits within which something was taken, and that are narrower now. */
+/** Returns the limits that have become narrower. */
 function narrowedLimits(was: readonly string[], is: readonly string[]): string[] {
   return ['minimum', 'minLength', 'minItems', 'maximum', 'maxLength', 'maxItems'].filter((name) =>
     name.startsWith('min')
@@ -39,14 +41,14 @@ function narrowedLimits(was: readonly string[], is: readonly string[]): string[]
 
 const isLimit = (type: string): boolean => /^m(in|ax)\w+=/.test(type);
 
-/** Whether something that was made for `wanted` can do with `offered`. */
+/** Whether a consumer of the accepted types can handle the offered type. */
 const fits = (offered: string, wanted: readonly string[]): boolean =>
   wanted.includes(offered) ||
   wanted.includes('anything') ||
   (offered === 'integer' && wanted.includes('number')) ||
   (offered.startsWith('"') && wanted.includes('string'));
 
-/** Whom a route lets in, without those who hold a permission that the earlier version did not know. */
+/** Removes the permissions that the release did not know from a route's list. */
 function amongKnown(line: string, known: ReadonlySet<string>): string {
   const match = /^(.+ lets in )(.+)$/.exec(line);
   if (match === null) return line;
@@ -57,7 +59,7 @@ function amongKnown(line: string, known: ReadonlySet<string>): string {
     .join(', ')}`;
 }
 
-/** What of an earlier version's promises no longer holds, a sentence each. Additions are none. */
+/** Returns one sentence for each promise of a release that no longer holds. Additions are allowed. */
 export function brokenPromises(then: readonly string[], now: readonly string[]): string[] {
   const knownThen = new Set(then.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []));
   const facts = new Set(now.map((line) => amongKnown(line, knownThen)));
@@ -74,7 +76,7 @@ export function brokenPromises(then: readonly string[], now: readonly string[]):
       if (!facts.has(line)) broken.push(`No longer true: ${line}`);
       continue;
     }
-    // Streams and replies without a body were recorded like this, which promises no JSON.
+    // Streams and empty responses were recorded like this, which promises no JSON.
     if (line.endsWith(' gives value: anything')) continue;
     thenKeys.add(keyOf(was));
     const is = fields.get(keyOf(was));

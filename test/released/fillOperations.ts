@@ -1,4 +1,5 @@
-// Adds to a store what releases since 0.2.0 can hold: operations, drains, rollbacks, acknowledgements and plugin registrations.
+// Adds the data that releases since 0.2.0 can store: operations, drains, rollbacks, acknowledgements and plugin
+// registrations.
 import { waitUntil } from '../support/processes.ts';
 import { registrations } from './registeredServers.ts';
 import { type Answer, type RunningStore, successfulCalls } from './runningStore.ts';
@@ -19,14 +20,14 @@ export const lastingRollback = {
 export interface FilledOperations {
   /** Rollback requests by state. */
   readonly rollbacks: Record<'pending' | 'approved' | 'rejected' | 'done', number>;
-  /** Body of a `POST /operate` whose run has ended. */
+  /** The body of a `POST /operate` whose run has ended. */
   readonly finishedRequest: { readonly run_uuid: string };
   readonly acknowledgements: readonly { alarm: string; by: string; guests: number[] }[];
 }
 
 const step = (verb: string, vmid: number, options: object = {}) => ({ verb, vmid, options });
 
-/** Runs operations in the name of the key `operator`. */
+/** Returns helpers that run operations with the key `operator`. */
 function operator(running: RunningStore, keys: Record<string, string>) {
   const call = successfulCalls(running, keys);
   const runWhen = (run: string, isWanted: (body: Answer['body']) => unknown) =>
@@ -51,12 +52,12 @@ function operator(running: RunningStore, keys: Record<string, string>) {
       headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
       body: JSON.stringify({ kind: 'slow', factor: 5_000, times: 1, ...task }),
     });
-    if (!response.ok) throw new Error(`The simulator refused the fault: ${await response.text()}`);
+    if (!response.ok) throw new Error(`The simulator rejected the fault: ${await response.text()}`);
   };
   return { call, runWhen, start, end, slowDown };
 }
 
-/** Needs a store that `fillStore` has filled, and adds its own keys to `keys`. */
+/** Requires a store that `fillStore` has filled, and adds its own keys to `keys`. */
 export async function fillOperations(
   running: RunningStore,
   keys: Record<string, string>,
@@ -140,7 +141,7 @@ export async function fillOperations(
   return { rollbacks, finishedRequest, acknowledgements };
 }
 
-/** Starts a drain and returns its run once one step has ended, one is under way and one has not begun. */
+/** Starts a drain and returns its run once one step has finished, one is running and one is queued. */
 export async function startUnfinishedDrain(
   running: RunningStore,
   keys: Record<string, string>,

@@ -1,16 +1,16 @@
-// Fills a new store through the routes, with invented people: what write.ts keeps as the store of a version.
+// Fills a new store with sample data through the API. write.ts records the result as the store of a release.
 import { waitUntil } from '../support/processes.ts';
 import { type RunningStore, successfulCalls } from './runningStore.ts';
 
 const writes =
   'view,intent_create_vm,intent_update_vm,intent_delete_vm,intent_create_lxc,intent_update_lxc,intent_delete_lxc,authorize_deletion_request';
-/** It is in every simulated `lab`, so that its approved request can be executed there. */
+/** This guest exists in every simulated `lab`, so its approved request can be executed there. */
 const lastingGuest = 901;
 
 export interface Filled {
-  /** By what each is for. */
+  /** API keys by role. */
   readonly keys: Record<string, string>;
-  /** Deletion requests by what became of them. */
+  /** Deletion request IDs by state. */
   readonly requests: Record<'pending' | 'approved' | 'executable' | 'rejected' | 'destroyed', number>;
 }
 

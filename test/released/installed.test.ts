@@ -19,13 +19,13 @@ function run(command: string, args: readonly string[], cwd: string, env: NodeJS.
 
 const commandIn = (folder: string, name: string): string => path.join(folder, 'node_modules', '.bin', name);
 
-/** What an installed package has no use for. */
+/** Returns the source and test files in an installation, of which there should be none. */
 function sourceIn(folder: string): readonly string[] {
   const files = readdirSync(path.join(folder, 'node_modules'), { recursive: true, encoding: 'utf8' });
   return files.filter((name) => /\.ts$|\btest\b|\bextension\b/.test(name));
 }
 
-/** Has the installed programs do their main job: what the aggregator says of a simulated cluster, to a key from its store. */
+/** Runs the installed simulator and aggregator, creates a key, and returns the quorum state that the API reports. */
 async function quorumReadIn(folder: string, store: object): Promise<boolean | undefined> {
   const simulator = await startProgram(commandIn(folder, 'proxbox-simulator'), [
     '--clusters',
@@ -63,7 +63,7 @@ async function quorumReadIn(folder: string, store: object): Promise<boolean | un
   }
 }
 
-describe('the package that npm makes, installed in an empty folder', () => {
+describe('the npm package, installed in an empty folder', () => {
   let folder: string;
   let server: PostgresServer;
 
@@ -80,7 +80,7 @@ describe('the package that npm makes, installed in an empty folder', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('holds built programs and nothing of their source, and needs no other package', () => {
+  it('contains only built programs and has no dependencies', () => {
     assert.deepEqual(sourceIn(folder), []);
     assert.deepEqual(
       readdirSync(path.join(folder, 'node_modules')).filter((name) => !name.startsWith('.')),
@@ -88,7 +88,7 @@ describe('the package that npm makes, installed in an empty folder', () => {
     );
   });
 
-  it('tells its version', () => {
+  it('prints its version', () => {
     for (const name of ['proxbox-aggregator', 'proxbox-simulator']) {
       const { stdout } = spawnSync(process.execPath, [commandIn(folder, name), '--version'], {
         encoding: 'utf8',
@@ -98,7 +98,7 @@ describe('the package that npm makes, installed in an empty folder', () => {
   });
 
   for (const kind of ['sqlite', 'postgres'])
-    it(`reads a simulated cluster and keeps a first key in its ${kind} store`, async () => {
+    it(`reads a simulated cluster with a key from its ${kind} store`, async () => {
       const store =
         kind === 'sqlite'
           ? { sqlite: path.join(folder, 'store.db') }
@@ -106,7 +106,7 @@ describe('the package that npm makes, installed in an empty folder', () => {
       assert.equal(await quorumReadIn(folder, store), true);
     });
 
-  it('names the Node it needs before anything else', () => {
+  it('reports the required Node version on an older one', () => {
     const old = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '14.21.3' } });`;
     for (const name of ['aggregator', 'simulator']) {
       const file = path.join(folder, 'node_modules', 'proxbox-operator-console', 'bin', `${name}.cjs`);
@@ -114,14 +114,17 @@ describe('the package that npm makes, installed in an empty folder', () => {
         encoding: 'utf8',
       });
       assert.equal(ran.status, 1);
-      assert.match(ran.stderr, /^This needs Node \d+\.\d+\.\d+ or newer, and .+ is Node 14\.21\.3\. .+\n$/);
+      assert.match(
+        ran.stderr,
+        /^This program requires Node \d+\.\d+\.\d+ or later, but .+ is Node 14\.21\.3\. .+\n$/,
+      );
     }
   });
 });
 
-describe('the package that npm makes from a Git repository', () => {
+describe('the npm package, installed from a Git repository', () => {
   let folder: string;
-  /** npm builds in its cache. Below this project the tools are found that it would have to download elsewhere. */
+  /** npm builds in its cache. A cache inside this project lets it find the build tools without downloading them. */
   const npmCache = path.join(cacheDir, 'git-install');
 
   before(() => {
@@ -145,7 +148,7 @@ describe('the package that npm makes from a Git repository', () => {
     writeFileSync(path.join(place, 'package.json'), '{}');
     run('npm', ['install', '--offline', '--silent', `git+file://${repository}`], place, {
       npm_config_cache: npmCache,
-      // npm 12 asks for it.
+      // Required by npm 12.
       npm_config_allow_git: 'root',
     });
   });
@@ -153,7 +156,7 @@ describe('the package that npm makes from a Git repository', () => {
     for (const made of [folder, npmCache]) rmSync(made, { recursive: true, force: true });
   });
 
-  it('is built on the way, and reads a simulated cluster', async () => {
+  it('is built during installation and reads a simulated cluster', async () => {
     const place = path.join(folder, 'place');
     assert.deepEqual(sourceIn(place), []);
     assert.equal(await quorumReadIn(place, { sqlite: path.join(place, 'store.db') }), true);

@@ -1,5 +1,5 @@
-// What the product promises as it is now, one line a promise: asked of the running programs, read from the manifest and
-// the schemas. brokenPromises.ts compares two such lists.
+// Lists the product's current public interface, one promise per line, from the running programs, the manifest and the
+// schemas. brokenPromises.ts compares two such lists.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -13,10 +13,10 @@ import { type JsonSchema, schemaPromises } from './schemaPromises.ts';
 
 const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, file), 'utf8'));
 
-/** The same for every store, and a dozen processes to start. */
+/** Cached, because it is the same for every store and starts a dozen processes. */
 let commandLinePromises: Promise<string[]> | undefined;
 
-/** Lists what the product promises, sorted. Changes the store of `running`: it adds keys and runs. */
+/** Returns the sorted list of promises. It adds keys and runs to the store of `running`. */
 export async function presentPromises(running: RunningStore, filled: Filled): Promise<string[]> {
   commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
   const lines = [
@@ -32,7 +32,7 @@ export async function presentPromises(running: RunningStore, filled: Filled): Pr
   return [...new Set(lines)].sort();
 }
 
-/** Commands, settings and views of the extension, and the npm scripts that the manual names. */
+/** Lists the extension's commands, settings and views, and the npm scripts. */
 function manifestPromises(): string[] {
   const { contributes, activationEvents, scripts } = readJson('package.json');
   const settings = [contributes.configuration].flat().flatMap(({ properties }) => Object.entries(properties));
@@ -111,7 +111,7 @@ async function routePromises(running: RunningStore, filled: Filled): Promise<str
   });
 }
 
-/** Bodies with which a route gets as far as asking for the permission, and changes nothing. */
+/** Returns request bodies that reach a route's permission check without changing anything. */
 function harmless({ requests }: Filled): Record<string, { readonly route: string; readonly body: unknown }> {
   const guest = { vmid: 183, node: 'pve1', kind: 'qemu' };
   const decided = `/intent/deletion-requests/${requests.rejected}`;
@@ -127,7 +127,7 @@ function harmless({ requests }: Filled): Record<string, { readonly route: string
   };
 }
 
-/** Which key each route lets in, asked with one key for every permission. */
+/** Lists the permissions that each route accepts, by calling it with one key per permission. */
 async function permissionPromises(running: RunningStore, filled: Filled): Promise<string[]> {
   const admin = filled.keys.admin ?? '';
   const people: (readonly [string, string])[] = [['nobody', '']];
@@ -139,7 +139,7 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
   const bodies = harmless(filled);
   const [operations] = await operationsOf(running, filled);
   const lines: string[] = [];
-  /** Asks with everybody's key and notes who was let in. */
+  /** Calls a route with every key and records which ones were accepted. */
   const askAll = async (
     what: string,
     method: string,
@@ -171,7 +171,7 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
   }
   for (const op of ['create', 'update', 'delete'])
     for (const kind of ['qemu', 'lxc']) {
-      // On a node that is not there: nothing is changed whoever asks.
+      // The node does not exist, so nothing changes even if the key is accepted.
       const diffs = [{ op, kind, payload: { vmid: 77_777, node: 'nowhere' } }];
       const run = (who: string) => ({ run_uuid: `permissions-${op}-${kind}-${who}`, diffs });
       await askAll(`Apply ${op} ${kind}`, 'POST', '/intent/apply?cluster=lab', run);
@@ -212,7 +212,7 @@ async function streamPromises(running: RunningStore, { keys }: Filled): Promise<
   ];
 }
 
-/** Options that the help texts name. */
+/** Lists the options in the help texts. */
 async function optionPromises(): Promise<string[]> {
   const helps = {
     'npm run aggregator': ['src/aggregator/cli.ts'],
@@ -236,7 +236,7 @@ async function optionPromises(): Promise<string[]> {
   return lines;
 }
 
-/** Fields of the lines that the programs print when they are ready. */
+/** Lists the fields of the lines that the programs print when they are ready. */
 function readyLinePromises(running: RunningStore): string[] {
   const { clusters, admin } = running.simulator;
   return [

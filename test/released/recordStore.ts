@@ -3,15 +3,15 @@ import { type FilledOperations, fillOperations, startUnfinishedDrain } from './f
 import { type Filled, fillStore } from './fillStore.ts';
 import { readStore, type StorePlace, startOverStore } from './runningStore.ts';
 
-/** What a later version must find in a recorded store. Release 0.1.0 had no operations. */
+/** The data that later versions must find in a recorded store. Release 0.1.0 had no operations. */
 export interface Recording extends Filled {
   readonly operations?: FilledOperations;
-  /** The run of a drain, as it was when its aggregator was killed. */
+  /** The state of a drain run when its aggregator was killed. */
   readonly killedDrain?: IntentRun;
   readonly contents: Awaited<ReturnType<typeof readStore>>;
 }
 
-/** Fills a new store through the routes, and kills its aggregator in the middle of a drain. */
+/** Fills a new store through the API, and kills its aggregator in the middle of a drain. */
 export async function recordStore(place: StorePlace): Promise<Recording> {
   const running = await startOverStore(place);
   try {

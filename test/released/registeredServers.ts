@@ -1,10 +1,13 @@
-// Stand-ins for the cluster and the NetBox that NetBox's plugin registered in a recorded store.
+// Stub servers for the cluster and the NetBox that the plugin registered in a recorded store.
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
 import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 
-/** What the plugin sends. The ports are fixed, because a stored credential can be decrypted only for its own address. */
+/**
+ * The plugin's registrations. The ports are fixed, because a stored credential can be decrypted only for its own
+ * address.
+ */
 export const registrations = {
   proxmox: {
     name: 'edge (nb:7)',
@@ -35,7 +38,7 @@ export interface RegisteredServers {
   close(): Promise<void>;
 }
 
-/** Starts servers that record the credential of every request and answer 503. */
+/** Starts servers that record the credential of every request and return 503. */
 export async function startRegisteredServers(): Promise<RegisteredServers> {
   const credentials: Record<string, string | undefined> = {};
   const recordAs =

@@ -22,12 +22,12 @@ const here = import.meta.dirname;
 const versions = readdirSync(here).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
 const dayMs = 86_400_000;
 
-/** Requests end after a year at most. Stores are as old as their version, so theirs are prolonged, whatever day it is. */
+/** Requests expire after a year at most, so those in recorded stores are extended from today. */
 const prolong = `update deletion_requests set expires_at_ms = ${Date.now() + 365 * dayMs}`;
 /** Acknowledgements are shown for a month. */
 const renew = `update acknowledgements set at_ms = ${Date.now()}`;
 
-/** Every simulation gives its guests new identities. Restores those of the day on which a request was approved. */
+/** Every simulation gives its guests new identities. This restores the identity that a request was approved for. */
 function restoreApprovedGuest(simulator: Simulator, request: unknown): void {
   const { vmid, metadata_snapshot: approved, snapshot } = deletionRequestSchema.parse(request);
   const guest = simulator.world.cluster('lab').world.guests.get(vmid);
@@ -49,7 +49,7 @@ for (const version of versions) {
   const folder = path.join(here, version);
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
 
-  describe(`what was released with ${version}`, () => {
+  describe(`compatibility with release ${version}`, () => {
     let temporary: string;
     let server: PostgresServer;
 
@@ -102,7 +102,7 @@ for (const version of versions) {
         const ask = async (who: string, method: string, route: string, body?: unknown) =>
           running.ask(keys[who] ?? '', method, route, body);
 
-        it('opens with everything in it', async () => {
+        it('opens with all its data', async () => {
           assert.deepEqual(losses(contents, await readStore(running, keys)), []);
           assert.equal((await ask('asker', 'GET', '/audit/verify')).body.intact, true);
         });
@@ -121,7 +121,7 @@ for (const version of versions) {
           );
         };
 
-        it('lets what was approved be executed, and nobody approve a request of their own', async () => {
+        it('executes an approved request and still rejects self-approval', async () => {
           const target = { vmid: 901, node: 'pve1', kind: 'qemu' };
           const own = `/intent/deletion-requests/${requests.pending}/approve`;
           assert.equal((await ask('asker', 'POST', own, { ...target, vmid: 181 })).status, 403);
@@ -173,7 +173,7 @@ for (const version of versions) {
         }
 
         if (killedDrain !== undefined)
-          it('keeps the finished step of a killed drain, and does not repeat the step that was under way', async () => {
+          it('keeps the finished step of a killed drain, and does not repeat the interrupted step', async () => {
             const [finished, underWay] = killedDrain.results;
             const { results } = (await ask('operator', 'GET', `/intent/runs/${killedDrain.run_uuid}`)).body;
             assert.deepEqual(losses(finished, results[0]), []);
@@ -184,7 +184,7 @@ for (const version of versions) {
           });
 
         if (kind === 'sqlite')
-          it('is served with every route, field, option, setting and command it promised', async () => {
+          it('still has every released route, field, option, setting and command', async () => {
             const broken = brokenPromises(
               read('promises.txt').trim().split('\n'),
               await presentPromises(running, { keys, requests }),
@@ -201,7 +201,7 @@ for (const version of versions) {
       });
     }
 
-    it('had configurations and intent documents that are still read', () => {
+    it('still reads its example configurations and intent documents', () => {
       const secrets = {
         NORTH_TOKEN: 'viewer@pve!wall=secret',
         SOUTH_PASSWORD: 'secret',

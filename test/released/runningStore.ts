@@ -1,4 +1,4 @@
-// An aggregator process over a store and the simulated cluster `lab`, and what its routes say of the store.
+// Runs an aggregator process with a store and the simulated cluster `lab`, and reads the store through its API.
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,14 +25,14 @@ export interface RunningStore {
   readonly simulator: Simulator;
   readonly registered: RegisteredServers;
   ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
-  /** `aggregator keys …` beside the running one; gives what it prints. */
+  /** Runs `aggregator keys …` against the same store and returns its output. */
   keys(...args: readonly string[]): Promise<string>;
-  /** Ends the aggregator as a crash does. `stop` is still needed. */
+  /** Kills the aggregator to simulate a crash. `stop` must still be called. */
   kill(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Runs a script to its end without blocking this process, which hosts the simulator and holds open connections. */
+/** Runs a script asynchronously, because this process hosts the simulator and must not block. */
 export function runNode(
   args: readonly string[],
 ): Promise<{ status: unknown; stdout: string; stderr: string }> {
@@ -43,7 +43,7 @@ export function runNode(
   });
 }
 
-/** `prepare` may change the simulated cluster before anybody reads it. */
+/** Starts the aggregator. `prepare` can modify the simulated cluster before it is first read. */
 export async function startOverStore(
   store: StorePlace,
   prepare: (simulator: Simulator) => void = () => undefined,
@@ -113,13 +113,13 @@ export function successfulCalls(running: RunningStore, keys: Record<string, stri
   };
 }
 
-/** Everything that a later version must still say of a store, by part. */
+/** Returns all stored data that later versions must still serve. */
 export async function readStore(running: RunningStore, keys: Record<string, string>) {
   const call = successfulCalls(running, keys);
   const get = (who: string, route: string) => call(who, 'GET', route);
   const whose: Record<string, number> = {};
   for (const [name, key] of Object.entries(keys)) whose[name] = (await running.ask(key, 'GET', '/me')).status;
-  // A later version finishes what is still under way, so only what has ended must stay the same.
+  // A later version finishes work in progress, so only completed work must stay the same.
   const runs = (await get('asker', '/intent/runs')).runs.filter(({ state }: Row) => state === 'done');
   const journal = (await get('asker', '/audit?limit=500')).entries.filter(
     ({ result }: Row) => result !== 'open',
@@ -131,7 +131,7 @@ export async function readStore(running: RunningStore, keys: Record<string, stri
     keys: byId((await get('admin', '/auth/keys')).keys, 'id', ['last_used_at']),
     settings: await get('admin', '/intent/settings'),
     runs: byId(runs, 'run_uuid'),
-    // Who may do what now, and whether the guest carries its tag, hangs on the cluster and not on the store.
+    // These fields depend on the cluster or the current time, not on the store.
     'deletion requests': byId((await get('asker', '/intent/deletion-requests?action=any')).requests, 'id', [
       'may',
       'tagged',
@@ -155,7 +155,7 @@ function byId(rows: readonly Row[], id: string, without: readonly string[] = [])
   );
 }
 
-/** What of `wanted` is gone or reads differently, a sentence each; whatever came on top is fine. */
+/** Returns one sentence for each expected value that is missing or different. Additional values are allowed. */
 export function losses(wanted: unknown, found: unknown, place = ''): string[] {
   if (typeof wanted === 'object' && wanted !== null && typeof found === 'object' && found !== null) {
     return Object.entries(wanted).flatMap(([name, value]) => {

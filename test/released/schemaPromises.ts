@@ -1,4 +1,5 @@
-// One line a promise, from JSON schemas: what an answer gives, and what a request, document or setting takes.
+// Converts JSON schemas to one promise per line: what a response contains, and what a request, document or setting
+// accepts.
 
 export interface JsonSchema {
   readonly $ref?: string;
@@ -23,7 +24,10 @@ export interface JsonSchema {
   readonly definitions?: Readonly<Record<string, JsonSchema>>;
 }
 
-/** `gives` is always there, `may give` is not; `needs` must be sent, `takes` may be. */
+/**
+ * `gives` and `may give` are required and optional response fields. `needs` and `takes` are required and optional
+ * request fields.
+ */
 export type Verb = 'gives' | 'may give' | 'needs' | 'takes';
 
 interface Found {
@@ -31,7 +35,7 @@ interface Found {
   isSure: boolean;
 }
 
-/** Lines of the form `WHERE gives PATH: TYPES`. `root` resolves references. */
+/** Returns lines in the format `WHERE gives PATH: TYPES`. References are resolved against `root`. */
 export function schemaPromises(
   where: string,
   schema: JsonSchema,
@@ -59,7 +63,7 @@ export function schemaPromises(
 
   function visit(given: JsonSchema, path: string, isSure: boolean, refs: readonly string[]): void {
     if (given.$ref !== undefined) {
-      // A schema that contains itself is described once.
+      // A recursive schema is described once.
       if (!refs.includes(given.$ref)) visit(resolve(given.$ref), path, isSure, [...refs, given.$ref]);
       return;
     }
@@ -68,7 +72,7 @@ export function schemaPromises(
       const objects = variants.filter(({ properties }) => properties !== undefined);
       for (const variant of variants) {
         visit(variant, path, isSure, refs);
-        // What another kind of object does not have is not always there.
+        // A field that another variant lacks is optional.
         for (const name of Object.keys(variant.properties ?? {}))
           if (objects.some(({ properties }) => properties?.[name] === undefined))
             note(`${path}${path === '' ? '' : '.'}${name}`, [], false);
@@ -88,7 +92,7 @@ export function schemaPromises(
   }
 
   function typesOf(given: JsonSchema): string[] {
-    // Readers of answers expect new words; a word that was taken must be taken on.
+    // Responses may gain enum values, but a request value that was accepted must stay accepted.
     const words = given.enum ?? (given.const === undefined ? undefined : [given.const]);
     if (words !== undefined)
       return words.map((word) =>
@@ -104,7 +108,7 @@ export function schemaPromises(
     const limits = (['minimum', 'maximum', 'minLength', 'maxLength', 'minItems', 'maxItems'] as const).map(
       (name) => [name, given[name]] as const,
     );
-    // What a number can hold is no limit of ours.
+    // The safe integer range is not a limit of the API.
     return limits
       .filter(([, limit]) => limit !== undefined && Math.abs(limit) < Number.MAX_SAFE_INTEGER)
       .map(([name, limit]) => `${name}=${limit}`);

@@ -1,5 +1,5 @@
-// `npm run promises`: records what this version promises, and stores that it wrote, in a new folder named after the version.
-// Run it once, when a version is released. Needs pg_dump. An argument names another parent folder than this one.
+// `npm run promises`: records this version's interface and sample stores in a new folder named after the version. Run
+// it once per release. It requires pg_dump. An optional argument sets the parent folder.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -51,7 +51,7 @@ async function recordPostgres(): Promise<void> {
       encoding: 'utf8',
       maxBuffer: 64 * 1024 * 1024,
     });
-    // Commands for psql and settings of one PostgreSQL release would keep other clients from loading the dump.
+    // psql commands and version-specific settings would prevent other clients from loading the dump.
     save('store.postgres.sql', dump.replaceAll(/^(?:\\|SET |--).*\n/gm, '').replaceAll(/\n{2,}/g, '\n'));
   } finally {
     await server.stop();

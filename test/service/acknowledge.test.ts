@@ -12,7 +12,7 @@ import { type IntentService, type Person, people, startIntentService } from './i
 
 const waitMs = 30_000;
 
-/** The console of somebody, who calls the connection as they like. */
+/** Connects a client for one person. Each client has its own connection name. */
 function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   const http = createHttpTransport({
     baseUrl,
@@ -49,10 +49,10 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   };
 }
 
-describe('an alarm that one of a shift has acknowledged', function () {
+describe('an acknowledged alarm', function () {
   this.timeout(120_000);
 
-  it('is quiet for the others too, with the name of who did it, until it is over', async () => {
+  it('is shown as acknowledged to other users until it ends', async () => {
     const service = await startIntentService();
     const mira = openConsole(service, 'mira');
     const tom = openConsole(service, 'tom');
@@ -68,7 +68,7 @@ describe('an alarm that one of a shift has acknowledged', function () {
       );
       power(false);
       await waitUntil(
-        'both to hear of it',
+        'both to see the alarm',
         () => mira.lost() !== undefined && tom.lost() !== undefined,
         waitMs,
       );
@@ -79,8 +79,12 @@ describe('an alarm that one of a shift has acknowledged', function () {
       await waitUntil('tom to see it', () => tom.lost()?.acknowledged?.by === 'mira', waitMs);
       assert.equal(mira.lost()?.acknowledged?.by, 'mira');
       power(true);
-      await waitUntil('it to be over', () => tom.lost() === undefined && mira.lost() === undefined, waitMs);
-      await waitUntil('nothing to be kept of it', () => tom.kept()?.length === 0, waitMs);
+      await waitUntil(
+        'the alarm to end',
+        () => tom.lost() === undefined && mira.lost() === undefined,
+        waitMs,
+      );
+      await waitUntil('the acknowledgement to be removed', () => tom.kept()?.length === 0, waitMs);
     } finally {
       mira.close();
       tom.close();
@@ -88,7 +92,7 @@ describe('an alarm that one of a shift has acknowledged', function () {
     }
   });
 
-  it('names only guests that exist, each once', async () => {
+  it('keeps only existing guests, without duplicates', async () => {
     const service = await startIntentService();
     try {
       await service.ask('mira', 'POST', '/fleet/refresh');

@@ -4,14 +4,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
+import { configFileMessages } from '../../src/aggregator/configFileMessages.ts';
+import { productVersion } from '../../src/base/productVersion.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { TunnelProxy } from '../support/tunnelProxy.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { configFor, request, serviceKey } from './harness.ts';
 
-// As it ships: it starts in a third of the time that its sources take.
+// The bundle starts three times faster than the sources.
 const cli = fileURLToPath(new URL('../../dist/aggregator.js', import.meta.url));
 
 interface Child {
@@ -52,7 +56,7 @@ describe('command line of the aggregator', () => {
       });
       process_.once('close', () => reject(new Error(`ended before its first line: ${stderr}`)));
     });
-    // Many tests look only at the end.
+    // Many tests check only the exit.
     firstLine.catch(() => undefined);
     process_.stderr.setEncoding('utf8').on('data', (chunk: string) => {
       stderr += chunk;
@@ -72,7 +76,7 @@ describe('command line of the aggregator', () => {
     return path;
   }
 
-  it('prints exactly one ready line, serves, and ends cleanly on SIGTERM with a stream open', async () => {
+  it('prints one ready line, serves requests and exits cleanly on SIGTERM with a stream open', async () => {
     const child = start(['--config', configFile('ok.json', configFor(simulator.clusters)), '--port', '0']);
     const ready = JSON.parse(await child.firstLine) as { ready: boolean; url: string };
     assert.deepEqual(Object.keys(ready), ['ready', 'url']);
@@ -96,7 +100,7 @@ describe('command line of the aggregator', () => {
     }
   });
 
-  it('takes YAML and secrets from the environment', async () => {
+  it('accepts YAML with secrets from the environment', async () => {
     const { url, fingerprint, token } = simulator.clusters[0] ?? assert.fail();
     const file = configFile(
       'env.yaml',
@@ -119,10 +123,16 @@ apiKeys:
     const file = configFile('missing.yaml', 'clusters: []\napiKeys:\n  - keyEnv: NOT_THERE_AT_ALL\n');
     const { code, stdout, stderr } = await start(['--config', file]).ended;
     assert.deepEqual([code, stdout], [2, '']);
-    assert.match(stderr, /apiKeys\[0\]\.keyEnv: environment variable NOT_THERE_AT_ALL is not set/);
+    assert.match(
+      stderr,
+      messagePattern(configFileMessages.variableNotSet, {
+        path: 'apiKeys[0].keyEnv',
+        name: 'NOT_THERE_AT_ALL',
+      }),
+    );
   });
 
-  it('refuses a configuration with the path of every finding and without its values', async () => {
+  it('rejects an invalid configuration, listing each path without its value', async () => {
     const file = configFile('bad.yaml', {
       clusters: [
         {
@@ -137,22 +147,39 @@ apiKeys:
     });
     const { code, stderr } = await start(['--config', file]).ended;
     assert.equal(code, 2);
-    assert.match(stderr, /clusters\[0\]\.endpoints\[1\]\.verifyTsl: unknown key/);
-    assert.match(stderr, /surprise: unknown key/);
+    assert.match(
+      stderr,
+      messagePattern(configFileMessages.unknownKey, { path: 'clusters[0].endpoints[1].verifyTsl' }),
+    );
+    assert.match(stderr, messagePattern(configFileMessages.unknownKey, { path: 'surprise' }));
     assert.ok(!stderr.includes('hunter2'));
   });
 
   const misuses: [string, string[], RegExp][] = [
     ['an unknown flag', ['--confg', 'x'], /--confg/],
-    ['no configuration', [], /--config FILE is required/],
-    ['a file that is not there', ['--config', '/nowhere/at/all.yaml'], /cannot read .*ENOENT/],
-    ['a port that is none', ['--config', 'FILE', '--port', '99999'], /--port: expected a number/],
-    ['a log level that is none', ['--config', 'FILE', '--log-level', 'loud'], /--log-level: expected one of/],
-    ['a stray argument', ['serve'], /serve/],
-    ['embedded with a file', ['--embedded', '--config', 'x'], /--embedded takes no/],
+    ['a missing configuration', [], messagePattern(cliMessages.configRequired)],
+    [
+      'a file that does not exist',
+      ['--config', '/nowhere/at/all.yaml'],
+      messagePattern(cliMessages.configUnreadable, { code: 'ENOENT' }),
+    ],
+    ['an invalid port', ['--config', 'FILE', '--port', '99999'], messagePattern(cliMessages.invalidPort)],
+    [
+      'an invalid log level',
+      ['--config', 'FILE', '--log-level', 'loud'],
+      messagePattern(cliMessages.invalidLogLevel),
+    ],
+    ['an extra argument', ['serve'], messagePattern(cliMessages.unexpectedArgument, { argument: 'serve' })],
+    ['--embedded with a file', ['--embedded', '--config', 'x'], messagePattern(cliMessages.embeddedConflict)],
+    [
+      'an option in place of a value',
+      ['sync', '--config', 'FILE', '--branch', '--dry-run'],
+      messagePattern(cliMessages.valueMissing, { option: '--branch' }),
+    ],
+    ['a missing value', ['--config'], /--config/],
   ];
   for (const [what, args, message] of misuses) {
-    it(`refuses ${what}`, async () => {
+    it(`rejects ${what}`, async () => {
       const file = configFile('empty.yaml', 'clusters: []');
       const child = start(args.map((arg) => (arg === 'FILE' ? file : arg)));
       const { code, stdout, stderr } = await child.ended;
@@ -161,18 +188,18 @@ apiKeys:
     });
   }
 
-  it('points to the help for wrong arguments only', async () => {
+  it('points to --help only for invalid arguments', async () => {
     const file = configFile('noStore.yaml', {
       clusters: [],
       store: { sqlite: join(folder, 'absent.db'), mustExist: true },
     });
     const storeFault = await start(['--config', file]).ended;
     assert.equal(storeFault.code, 2);
-    assert.doesNotMatch(storeFault.stderr, /--help/);
-    assert.match((await start(['--confg', file]).ended).stderr, /--help/);
+    assert.doesNotMatch(storeFault.stderr, messagePattern(cliMessages.tryHelp));
+    assert.match((await start(['--confg', file]).ended).stderr, messagePattern(cliMessages.tryHelp));
   });
 
-  it('makes keys without the secrets of clusters, keys and NetBox', async () => {
+  it('creates keys without needing the secrets of clusters, keys and NetBox', async () => {
     const file = configFile('keys.yaml', {
       clusters: [{ name: 'lab', endpoints: [{ url: 'https://pve1.example.net:8006', tokenEnv: 'NOT_SET' }] }],
       apiKeys: [{ keyEnv: 'NOT_SET' }],
@@ -185,22 +212,32 @@ apiKeys:
     assert.match(stdout, /^pbx_\S+\n$/);
   });
 
-  it('explains itself', async () => {
+  it('prints its help', async () => {
     const { code, stdout } = await start(['--help']).ended;
     assert.equal(code, 0);
     assert.match(stdout, /proxbox-aggregator --config FILE/);
   });
 
-  it('says that a port is taken', async () => {
+  it('prints its version', async () => {
+    assert.deepEqual(await start(['--version']).ended, {
+      code: 0,
+      stdout: `${productVersion}\n`,
+      stderr: '',
+    });
+  });
+  it('reports a port that is in use', async () => {
     const file = configFile('taken.yaml', 'clusters: []');
     const first = start(['--config', file, '--port', '0']);
     const { url } = JSON.parse(await first.firstLine) as { url: string };
     const { code, stderr } = await start(['--config', file, '--port', new URL(url).port]).ended;
     assert.equal(code, 2);
-    assert.match(stderr, /cannot listen on 127\.0\.0\.1 port \d+ \(EADDRINUSE\)/);
+    assert.match(
+      stderr,
+      messagePattern(cliMessages.cannotListen, { host: '127.0.0.1', port: /\d+/, code: 'EADDRINUSE' }),
+    );
   });
 
-  it('warns when it listens beyond this machine', async () => {
+  it('warns when it listens on a network address', async () => {
     const child = start([
       '--config',
       configFile('wide.yaml', 'clusters: []'),
@@ -212,11 +249,15 @@ apiKeys:
     const { url } = JSON.parse(await child.firstLine) as { url: string };
     assert.equal((await request(`${url}/health`)).status, 200);
     child.process.kill('SIGTERM');
-    assert.match((await child.ended).stderr, /plain HTTP/);
+    const lines = (await child.ended).stderr.trim().split('\n');
+    assert.ok(
+      lines.some((line) => line.includes('"level":"warn"') && line.includes('"host":"0.0.0.0"')),
+      lines.join('\n'),
+    );
   });
 
   describe('embedded', () => {
-    it('takes configuration and key from standard input and ends when that closes', async () => {
+    it('reads its configuration and key from standard input and exits when that closes', async () => {
       const child = start(['--embedded']);
       const { apiKeys: _apiKeys, ...config } = configFor(simulator.clusters);
       child.process.stdin.write(`${JSON.stringify({ config, apiKey: serviceKey })}\n`);
@@ -233,11 +274,11 @@ apiKeys:
       assert.ok(!stderr.includes(serviceKey));
     });
 
-    it('reads through the proxy of its parent, not that of its environment', async () => {
+    it("uses its parent's proxy instead of the one in its environment", async () => {
       const proxy = new TunnelProxy();
       const place = await proxy.start();
       try {
-        // It knows no names, and asks no name server.
+        // Makes every host name lookup fail without querying a name server.
         const noNames = join(folder, 'noNames.cjs');
         writeFileSync(
           noNames,
@@ -259,7 +300,7 @@ apiKeys:
       }
     });
 
-    it('ends the run that was begun before its parent went away', async () => {
+    it('finishes an active run after its parent exits', async () => {
       const own = await startSimulator({ clusters: ['lab'], calm: true, speed: 20 });
       try {
         const child = start(['--embedded']);
@@ -308,7 +349,7 @@ apiKeys:
       ['an unknown field', `{"config":{"clusters":[]},"apiKey":"${serviceKey}","hunter":"hunter2"}\n`],
       ['a broken configuration', `{"config":{"clusters":"hunter2"},"apiKey":"${serviceKey}"}\n`],
     ] as const) {
-      it(`refuses ${what} on standard input without echoing it`, async () => {
+      it(`rejects ${what} on standard input without echoing it`, async () => {
         const child = start(['--embedded']);
         child.process.stdin.end(line);
         const { code, stdout, stderr } = await child.ended;

@@ -23,7 +23,7 @@ interface Cluster {
   readonly endpoints: readonly Endpoint[];
 }
 
-describe('nodes with certificates of their own', () => {
+describe('nodes with individual certificates', () => {
   let service: Service;
   afterEach(() => service.stop());
 
@@ -40,7 +40,7 @@ describe('nodes with certificates of their own', () => {
     ((await service.ask('/fleet')).body as { clusters: Cluster[] }).clusters[0];
   const addresses = async (): Promise<ClusterAddresses> =>
     (await service.ask('/fleet/clusters/lab/addresses')).body as ClusterAddresses;
-  /** Every node without trust settings of its own. */
+  /** Configures every node to trust only the cluster's CA. */
   const byAuthority = (ca?: string | null) => (clusters: readonly SimulatedCluster[]) => ({
     ...configFor(clusters),
     clusters: clusters.map(({ name, endpoints, token, authority }) => ({
@@ -50,7 +50,7 @@ describe('nodes with certificates of their own', () => {
     })),
   });
 
-  it('are read on through the others when the first one falls silent, each pinned to its own', async () => {
+  it('fail over when the first one hangs, each pinned to its own certificate', async () => {
     // Failover does not wait for the deadline, so a long one only keeps slow nodes from counting as failed.
     await start((clusters) => configFor(clusters, { callDeadlineMs: 30_000 }));
     const isReadAfter = (timeMs: number) => (cluster: Cluster | undefined) =>
@@ -65,7 +65,7 @@ describe('nodes with certificates of their own', () => {
     );
   });
 
-  it('are all believed once their cluster’s authority is trusted', async () => {
+  it("are all trusted through their cluster's CA", async () => {
     await start(byAuthority());
     const cluster = await eventually(
       lab,
@@ -81,14 +81,14 @@ describe('nodes with certificates of their own', () => {
     );
   });
 
-  it('are refused when another cluster’s authority is trusted', async () => {
+  it("are rejected if another cluster's CA is configured", async () => {
     await start((clusters) => byAuthority(clusters[1]?.authority)(clusters), { clusters: ['lab', 'prod'] });
-    // On a busy machine the first look may end at its deadline before the certificate was judged.
+    // On a busy machine, the first request may time out before the certificate is checked.
     await eventually(lab, (seen) => seen?.endpoints[0]?.error?.code === 'tlsUntrusted');
     assert.equal(service.simulator.requests.get('lab')?.counts.total, 0);
   });
 
-  it('are all told with address and fingerprint by the one that is known, also those that are off', async () => {
+  it('are all discovered through one node, including offline ones', async () => {
     await start((clusters) => {
       const config = configFor(clusters);
       return {
@@ -116,7 +116,7 @@ describe('nodes with certificates of their own', () => {
     assert.equal(authority?.certificate.subject, 'Proxmox Virtual Environment');
   });
 
-  it('are not told to a token that may not know them, and the missing right is', async () => {
+  it('are not discovered without Sys.Audit, which the error names', async () => {
     await start(configFor);
     const { admin, clusters } = service.simulator;
     const id = clusters[0]?.token.split('=')[0];
@@ -158,8 +158,8 @@ describe('nodes with certificates of their own', () => {
   });
 }).timeout(30_000);
 
-describe('the authority of a cluster', () => {
-  it('vouches for a node under any address, as one in a CA file does not', async () => {
+describe("a cluster's CA", () => {
+  it('validates a node under any address, unlike a CA file', async () => {
     const authority = await createAuthority('lab');
     const { key, cert } = await createNodeCertificate(authority, 'pve1', []);
     const server = https.createServer({ key, cert }, (_request, response) => response.end('{}'));

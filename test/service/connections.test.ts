@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../src/aggregator/collect/collectMessages.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import {
   configFor,
@@ -30,7 +31,7 @@ describe('connections to Proxmox', () => {
     return rows.find((row) => row.cluster_name === cluster)?.status;
   }
 
-  it('refuses a certificate that is not the pinned one and sends it no credential', async () => {
+  it('rejects a certificate that does not match the pin, without sending the credential', async () => {
     const service = await start({
       simulator: { clusters: ['lab', 'prod'] },
       config: (clusters) => {
@@ -51,7 +52,7 @@ describe('connections to Proxmox', () => {
     interface Fleet {
       clusters: { key: string; endpoints: { error: { code: string } | null }[] }[];
     }
-    // On a busy machine the first look may end at its deadline before the certificate was seen.
+    // On a busy machine, the first request may time out before the certificate is checked.
     const code = await eventually(
       async () => {
         const { clusters } = (await service.ask('/fleet')).body as Fleet;
@@ -63,7 +64,7 @@ describe('connections to Proxmox', () => {
     assert.equal(service.simulator.requests.get('prod')?.counts.total, 0);
   });
 
-  it('refuses a certificate nobody vouches for unless told not to check', async () => {
+  it('rejects an untrusted certificate unless verification is disabled', async () => {
     const without = (verifyTls: boolean): ServiceOptions => ({
       simulator: { clusters: ['lab'] },
       config: (clusters) => ({
@@ -84,7 +85,7 @@ describe('connections to Proxmox', () => {
           name,
           endpoints: [{ url, username, password, ...(fingerprint === null ? {} : { fingerprint }) }],
         })),
-        // Proxmox takes three seconds to refuse an old ticket.
+        // Proxmox takes three seconds to reject an expired ticket.
         callDeadlineMs: 5_000,
       }),
     });
@@ -100,7 +101,7 @@ describe('connections to Proxmox', () => {
     assert.equal(await statusOf(service, 'lab'), 'OK');
   });
 
-  it('tells a rejected token as such, for that cluster only', async () => {
+  it('reports a rejected token for that cluster only', async () => {
     const service = await start({
       simulator: { clusters: ['lab', 'prod'] },
       config: (clusters) => {
@@ -124,7 +125,7 @@ describe('connections to Proxmox', () => {
     assert.ok(!text.includes('00000000-0000'));
   });
 
-  it('goes on through the second endpoint of a cluster when the first one is gone', async () => {
+  it('fails over to the second endpoint when the first is down', async () => {
     const service = await start({ simulator: { clusters: ['prod'], listenersPerCluster: 2 } });
     assert.equal(await statusOf(service, 'prod'), 'OK');
     await service.fault('prod', { kind: 'down', endpoint: 0 });
@@ -135,7 +136,7 @@ describe('connections to Proxmox', () => {
       ['OK'],
     );
     assert.equal(rows.filter((row) => row.id === 'master').length, 1);
-    // Both endpoint ids select the one cluster.
+    // Both endpoint IDs select the same cluster.
     for (const id of [1, 2]) {
       const selected = (await service.ask(`/proxmox/cluster/ha/status?endpoint_ids=${id}`)).body as Row[];
       assert.equal(selected.length, rows.length);
@@ -169,7 +170,7 @@ describe('connections to Proxmox', () => {
     assert.notEqual((await resumed.received(1))[0]?.event, 'snapshot');
   });
 
-  it('gives guest detail of a managed guest', async () => {
+  it('returns the details of an HA guest', async () => {
     const service = await start({ simulator: { clusters: ['lab'] } });
     const { body } = await service.ask('/proxmox/cluster/ha/resources');
     const sid = String((body as Row[])[0]?.sid);
@@ -181,7 +182,7 @@ describe('connections to Proxmox', () => {
     assert.equal(detail.loadTimeframe, 'day');
   });
 
-  it('sends nothing to a cluster without a credential, says so, and reads the others', async () => {
+  it('sends nothing to a cluster without a credential, and still reads the others', async () => {
     const service = await start({
       simulator: { clusters: ['lab', 'prod'] },
       config: (clusters) => {
@@ -203,7 +204,7 @@ describe('connections to Proxmox', () => {
       },
     });
     assert.equal(await statusOf(service, 'lab'), 'OK');
-    assert.match(String(await statusOf(service, 'prod')), /^error: .*no token is stored/);
+    assert.equal(await statusOf(service, 'prod'), `error: ${collectMessages.noToken()}`);
     assert.equal(service.simulator.requests.get('prod')?.counts.total, 0);
   });
 }).timeout(30_000);

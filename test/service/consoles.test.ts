@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
+import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { mostConsolesOfKey } from '../../src/aggregator/consoleProxy/consoleService.ts';
+import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { Logger } from '../../src/base/logger.ts';
 import { createConsoleClient } from '../../src/client/consoleClient.ts';
@@ -11,10 +13,11 @@ import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
 import type { GuestWorld } from '../../src/simulator/world/model.ts';
 import { RfbVisitor } from '../support/consoles/rfbVisitor.ts';
 import { SocketReader, statusOf, typed } from '../support/consoles/socketReader.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { request, until } from './harness.ts';
 import { type Answer, type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
 
-/** A container, a virtual machine with a screen, one that is off, and one that gets a serial port. */
+/** A container, a VM with a graphical console, a stopped VM, and a VM that gets a serial port. */
 const [container, machine, stopped, serial] = [201, 101, 150, 110];
 
 describe('consoles of guests and nodes', () => {
@@ -53,7 +56,7 @@ describe('consoles of guests and nodes', () => {
     const { body } = await service.ask('mira', 'GET', '/audit?limit=500');
     return (body.entries as unknown as Entry[]).filter(({ action }) => action.startsWith('console_'));
   };
-  /** The newest entry, once it is about a console that was closed. */
+  /** Waits until the newest console entry records a closed session. */
   const closing = async (): Promise<Entry> => {
     for (;;) {
       const [newest] = await journal();
@@ -61,13 +64,13 @@ describe('consoles of guests and nodes', () => {
     }
   };
 
-  it('opens none while writing is switched off', async () => {
+  it('opens no console while writes are disabled', async () => {
     const { status, body } = await open({ vmid: container });
     assert.deepEqual([status, body.reason], [403, 'writes_disabled']);
     await switchOn(service, ['lab', 'edge']);
   });
 
-  it('opens the terminal of a container, journals that twice and nothing that was typed', async () => {
+  it('opens a container terminal, and journals its start and end but no input', async () => {
     const { answer, reader } = await enter({ vmid: container, name: 'dns' });
     assert.equal(answer.body.display, 'terminal');
     assert.equal(answer.body.password, null);
@@ -81,7 +84,13 @@ describe('consoles of guests and nodes', () => {
     reader.socket.close();
     const closed = await closing();
     assert.equal(closed.target, 'lxc/201');
-    assert.match(closed.message ?? '', /^It was closed by who had opened it\. It was open for \d+ s\.$/);
+    assert.match(
+      closed.message ?? '',
+      messagePattern(consoleProxyMessages.sessionEnded, {
+        reason: consoleProxyMessages.closedByUser(),
+        duration: /\d+s/,
+      }),
+    );
     const entries = await journal();
     assert.deepEqual(
       entries.map(({ action, result, actor }) => [action, result, actor]),
@@ -94,7 +103,7 @@ describe('consoles of guests and nodes', () => {
     assert.doesNotMatch(`${text}${logged.join()}`, /hunter2|stty|PVEVNC/);
   });
 
-  it('shows the screen of a virtual machine', async () => {
+  it("opens a VM's graphical console", async () => {
     const { answer, reader } = await enter({ vmid: machine });
     assert.equal(answer.body.display, 'screen');
     const visitor = new RfbVisitor(reader);
@@ -104,7 +113,7 @@ describe('consoles of guests and nodes', () => {
     reader.socket.close();
   });
 
-  it('opens the terminal of a machine with a serial port, by itself where that is its display', async () => {
+  it("opens a VM's serial terminal, by default if that is its display", async () => {
     guest(serial).config.set('serial0', 'socket');
     const screen = await enter({ vmid: serial });
     assert.deepEqual([screen.answer.body.display, screen.answer.body.has_terminal], ['screen', true]);
@@ -120,7 +129,7 @@ describe('consoles of guests and nodes', () => {
     assert.deepEqual([none.status, none.body.reason], [409, 'no_screen']);
   });
 
-  it('opens the shell of a node, also of one that is not asked itself', async () => {
+  it('opens the shell of a node other than the connected one', async () => {
     const node = [...service.simulator.world.cluster('edge').world.nodes.keys()].at(-1);
     const { answer, reader } = await enter({ cluster: 'edge', node });
     assert.equal(answer.body.node, node);
@@ -128,10 +137,11 @@ describe('consoles of guests and nodes', () => {
     reader.socket.close();
   });
 
-  it('names the version that a node shell needs when Proxmox VE 8 refuses the token', async () => {
+  it('names the version that a node shell requires when Proxmox VE 8 rejects the token', async () => {
     const { status, body } = await open({ node: 'pve3' });
     assert.deepEqual([status, body.reason], [403, 'token_not_allowed']);
-    assert.match(String(body.detail), /pve-manager 9\.0\.13.*password/);
+    assert.match(String(body.detail), messagePattern(consoleProxyMessages.nodeShellVersion));
+    assert.match(String(body.detail), messagePattern(consoleProxyMessages.upgradeNode));
   });
 
   it('names the version that a container terminal needs when Proxmox VE 9.1.1 closes it', async () => {
@@ -139,28 +149,50 @@ describe('consoles of guests and nodes', () => {
     const { vmid } = guests.find((one) => one.type === 'lxc' && one.startedAtMs !== null) ?? assert.fail();
     const { status, body } = await open({ cluster: 'edge', vmid });
     assert.deepEqual([status, body.reason], [502, 'console_failed']);
-    assert.match(String(body.detail), /pve-container 6\.1\.3.*password/);
+    assert.match(String(body.detail), messagePattern(consoleProxyMessages.containerTerminalVersion));
+    assert.match(String(body.detail), messagePattern(consoleProxyMessages.upgradeNodeIfOlder));
   });
 
-  it('says why there is no console', async () => {
+  it('explains why a console is not available', async () => {
+    const scratch = consoleProxyMessages.guestInCluster({ guest: 'VM 150 (scratch)', cluster: 'lab' });
     const cases: readonly (readonly [object, number, string, RegExp])[] = [
-      [{ vmid: stopped }, 409, 'guest_stopped', /lab\/vm 150 scratch does not run.*Start it first/],
-      [{ vmid: 999 }, 404, 'guest_unknown', /no guest 999/],
-      [{ vmid: machine, name: 'mail' }, 409, 'guest_replaced', /was called mail/],
-      [{ vmid: machine, display: 'terminal' }, 409, 'no_serial_port', /serial0: socket/],
-      [{ node: 'pve9' }, 404, 'node_unknown', /no node pve9/],
+      [
+        { vmid: stopped },
+        409,
+        'guest_stopped',
+        messagePattern(consoleProxyMessages.guestStopped, { guest: scratch }),
+      ],
+      [{ vmid: 999 }, 404, 'guest_unknown', messagePattern(consoleProxyMessages.guestUnknown, { vmid: 999 })],
+      [
+        { vmid: machine, name: 'mail' },
+        409,
+        'guest_replaced',
+        messagePattern(consoleProxyMessages.guestReplaced, { name: 'mail' }),
+      ],
+      [
+        { vmid: machine, display: 'terminal' },
+        409,
+        'no_serial_port',
+        messagePattern(consoleProxyMessages.noSerialPortButScreen),
+      ],
+      [
+        { node: 'pve9' },
+        404,
+        'node_unknown',
+        messagePattern(consoleProxyMessages.nodeUnknown, { node: 'pve9' }),
+      ],
       [{ cluster: 'moon', vmid: 1 }, 403, 'endpoint_not_found', /moon/],
     ];
-    for (const [body, status, reason, words] of cases) {
+    for (const [body, status, reason, pattern] of cases) {
       const answer = await open(body);
       assert.deepEqual([answer.status, answer.body.reason], [status, reason], answer.text);
-      assert.match(String(answer.body.detail), words);
+      assert.match(String(answer.body.detail), pattern);
     }
     for (const body of [{}, { vmid: 101, node: 'pve1' }, { vmid: 101, display: 'hologram' }, { vmid: -1 }])
       assert.equal((await open(body)).status, 422, JSON.stringify(body));
   });
 
-  it('says what Proxmox refuses, and journals it', async () => {
+  it('reports and journals a Proxmox error', async () => {
     service.simulator.faults.get('lab')?.set({ kind: '500', path: '/nodes/pve1/qemu/101/vncproxy' });
     const { status, body } = await open({ vmid: machine });
     service.simulator.faults.get('lab')?.set({ kind: 'none' });
@@ -169,7 +201,7 @@ describe('consoles of guests and nodes', () => {
     assert.deepEqual([entry?.action, entry?.result], ['console_open', 'failed']);
   });
 
-  it('lets nobody in but the key that opened it, once', async () => {
+  it('accepts one connection, and only with the key that opened it', async () => {
     const { body } = await open({ vmid: container });
     const asTom = join(body.console_id, { 'x-proxbox-api-key': people.tom });
     assert.equal(await statusOf(asTom), 404);
@@ -183,7 +215,7 @@ describe('consoles of guests and nodes', () => {
     first.close();
   });
 
-  it('takes the key of a web page, which can set no header but the subprotocol', async () => {
+  it('accepts the key as a subprotocol, because browsers cannot set headers', async () => {
     const { body } = await open({ vmid: container });
     const key = `${keyProtocolPrefix}${Buffer.from(people.mira).toString('base64url')}`;
     const socket = new WebSocket(`${service.urls[0]?.replace('http', 'ws')}/consoles/${body.console_id}`, [
@@ -200,7 +232,7 @@ describe('consoles of guests and nodes', () => {
     assert.equal(await statusOf(foreign), 403);
   });
 
-  it('passes on as much as a terminal writes, at the pace of its visitor', async () => {
+  it('relays large output with backpressure', async () => {
     const { reader } = await enter({ vmid: container });
     reader.socket.send(typed('root\r\r'));
     await reader.until('# ');
@@ -213,7 +245,7 @@ describe('consoles of guests and nodes', () => {
     reader.socket.close();
   });
 
-  it('closes the consoles of a key that is revoked', async () => {
+  it('closes the consoles of a revoked key', async () => {
     const made = await service.ask('mira', 'POST', '/auth/keys', {
       actor: 'ann',
       permissions: ['view', 'open_console'],
@@ -230,13 +262,16 @@ describe('consoles of guests and nodes', () => {
     const closed = once(socket, 'close');
     await service.ask('mira', 'DELETE', `/auth/keys/${made.body.id}`);
     const [code, reason] = (await closed) as [number, Buffer];
-    assert.deepEqual([code, String(reason)], [4001, 'The key was revoked.']);
+    assert.deepEqual([code, String(reason)], [4001, consoleProxyMessages.keyRevoked()]);
     const { actor, message } = await closing();
     assert.equal(actor, 'ann');
-    assert.match(message ?? '', /^The key was revoked/);
+    assert.match(
+      message ?? '',
+      messagePattern(consoleProxyMessages.sessionEnded, { reason: consoleProxyMessages.keyRevoked() }),
+    );
   });
 
-  it('needs the permission open_console', async () => {
+  it('requires the open_console permission', async () => {
     const made = await service.ask('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
     const reply = await fetch(`${service.urls[0]}/consoles`, {
       method: 'POST',
@@ -244,10 +279,13 @@ describe('consoles of guests and nodes', () => {
       body: JSON.stringify({ cluster: 'lab', vmid: container }),
     });
     assert.equal(reply.status, 403);
-    assert.match(await reply.text(), /lacks the permission open_console/);
+    assert.match(
+      await reply.text(),
+      messagePattern(apiErrorMessages.permissionMissing, { permission: 'open_console' }),
+    );
   });
 
-  it('opens no more than a key may have', async () => {
+  it('limits the number of consoles per key', async () => {
     const answers = await Promise.all(
       Array.from({ length: mostConsolesOfKey + 5 }, () => open({ vmid: container })),
     );
@@ -264,7 +302,7 @@ describe('consoles of guests and nodes', () => {
     );
   });
 
-  it('is joined by the client of the editor, beside its other requests', async () => {
+  it("works with the extension's client without blocking its other requests", async () => {
     const http = createHttpTransport({
       baseUrl: String(service.urls[0]),
       apiKey: async () => people.mira,
@@ -275,7 +313,7 @@ describe('consoles of guests and nodes', () => {
     const client = createConsoleClient(async () => http);
     const texts: string[] = [];
     const ends: string[] = [];
-    // More than it keeps connections for requests.
+    // More consoles than the client has pooled connections.
     const consoles = await Promise.all(
       Array.from({ length: 8 }, () => client.open({ cluster: 'lab', vmid: container })),
     );
@@ -294,11 +332,11 @@ describe('consoles of guests and nodes', () => {
     for (const console of consoles.slice(0, 6)) console.close();
     consoles[7]?.send(Buffer.from('nonsense'));
     await until(() => ends.length > 0);
-    assert.deepEqual(ends, ['Proxmox closed it.']);
+    assert.deepEqual(ends, [consoleProxyMessages.closedByProxmox()]);
     http.dispose();
   });
 
-  it('answers clients that offer HTTP/2 with a request as it answers others', async () => {
+  it('serves a request that offers an HTTP/2 upgrade normally', async () => {
     const reply = await new Promise<string>((resolve, reject) => {
       const { hostname, port } = new URL(service.urls[0] ?? '');
       import('node:net').then(({ connect }) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type Service, startService } from './harness.ts';
 
-describe('calls to Proxmox', () => {
+describe('requests to Proxmox', () => {
   let service: Service;
   beforeEach(async () => {
     service = await startService({
@@ -15,7 +15,7 @@ describe('calls to Proxmox', () => {
   const callsPerCluster = (): number[] =>
     [...service.simulator.requests.values()].map((log) => log.counts.sinceReset);
 
-  it('number at most five per cluster for a summary, whatever the number of resources', async () => {
+  it('number at most five per cluster for a summary, regardless of the number of resources', async () => {
     const { body } = await service.ask('/proxmox/cluster/ha/summary');
     assert.equal((body as { resources: unknown[] }).resources.length, 100);
     for (const [name, log] of service.simulator.requests) {
@@ -23,12 +23,12 @@ describe('calls to Proxmox', () => {
     }
   });
 
-  it('are shared by requests that come together', async () => {
+  it('are shared by concurrent requests', async () => {
     await Promise.all(Array.from({ length: 10 }, () => service.ask('/proxmox/cluster/ha/summary')));
     for (const calls of callsPerCluster()) assert.ok(calls > 0 && calls <= 5, String(calls));
   });
 
-  it('are not made while nobody asks', async () => {
+  it('are not sent while idle', async () => {
     await service.ask('/proxmox/cluster/ha/summary');
     for (const log of service.simulator.requests.values()) log.reset();
     assert.equal((await service.ask('/health')).status, 200);

@@ -17,11 +17,11 @@ describe('draining a node with 40 guests', () => {
   });
   after(() => service.stop());
 
-  it('ends as foretold for every guest, two at a time, and shuts none down that could move', async () => {
+  it('migrates every movable guest as planned, two at a time', async () => {
     const cluster = worldOf(service, 'lab');
     const runningHere = () =>
       [...(cluster.guestsByNode.get(node) ?? [])].filter(({ status }) => status === 'running');
-    /** Guests that use something of their node alone. */
+    /** Guests that use local resources of their node. */
     const bound = new Set<number>();
     for (let vmid = 4_000; runningHere().length < guestsOnNode; vmid += 1) {
       const guest = putGuest(cluster, {
@@ -63,7 +63,7 @@ describe('draining a node with 40 guests', () => {
     );
     assert.equal(mostAtOnce, 2);
 
-    // What HA moves goes once the node is in maintenance.
+    // HA moves the remaining guests once the node is in maintenance.
     await service.admin(`/nodes/${node}/maintenance`, { enabled: true });
     await until(() => runningHere().length === 0);
     const different = steps.filter(({ verb, vmid, target }) => {

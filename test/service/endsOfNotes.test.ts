@@ -4,24 +4,24 @@ import { eventually, until } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
 import { runOf, worldOf } from './sentToProxmox.ts';
 
-/** Something that Proxmox does without a task of its own, and whether it was done. */
+/** An operation for which Proxmox starts no task, and how to check its effect. */
 interface Noted {
   readonly cluster: 'lab' | 'prod';
   readonly step: OperateStep;
-  /** Brings the cluster to where it can be done. */
+  /** Prepares the cluster for the operation. */
   prepare(): void | Promise<void>;
   isDone(): boolean;
 }
 
-/** Ends of a call that starts no task. */
+/** The ways in which a call without a task can end. */
 const ends = {
-  'ends well': null,
-  'is refused for lack of a permission': { kind: 'refuse', status: 403, error: 'Permission check failed' },
-  'is refused with an error': { kind: 'refuse', error: 'got timeout' },
-  'has an answer that is lost': 'lostReply',
+  succeeds: null,
+  'is rejected for a missing privilege': { kind: 'refuse', status: 403, error: 'Permission check failed' },
+  'is rejected with an error': { kind: 'refuse', error: 'got timeout' },
+  'loses its response': 'lostReply',
 } as const;
 
-describe('every end of what is sent for nodes, groups, rules and HA as a whole', () => {
+describe('the result of every operation on nodes, HA groups, HA rules and the HA stack', () => {
   let service: IntentService;
   let noted: Readonly<Record<string, Noted>>;
   before(async () => {
@@ -32,7 +32,7 @@ describe('every end of what is sent for nodes, groups, rules and HA as a whole',
   after(() => service.stop());
 
   for (const [end, fault] of Object.entries(ends))
-    it(`is reported as it was: what ${end}`, async () => {
+    it(`is reported correctly when the call ${end}`, async () => {
       const wrong: string[] = [];
       for (const [what, { cluster, step, prepare, isDone }] of Object.entries(noted)) {
         await prepare();

@@ -5,7 +5,7 @@ import { eventually } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
 import { type Order, type Reported, type Sent, sentForGuests, type Truth } from './sentToProxmox.ts';
 
-/** What may be said of each truth. */
+/** The outcomes that may be reported for each actual state. */
 const fitting: Readonly<Record<Truth, readonly Outcome[]>> = {
   before: ['refused'],
   wanted: ['done', 'done_with_warnings'],
@@ -14,61 +14,64 @@ const fitting: Readonly<Record<Truth, readonly Outcome[]>> = {
 };
 
 interface End {
-  /** `null`: nothing goes wrong; `lostReply`: the answer to the call is cut off. */
+  /** `null`: no fault; `lostReply`: the response to the call is dropped. */
   readonly fault: Omit<TaskFault, 'vmid' | 'times'> | 'lostReply' | null;
-  /** Which calls can end so. */
+  /** Selects the calls that this fault applies to. */
   readonly isFor?: (sent: Sent) => boolean;
-  /** What must be said, where the guest alone does not report. */
+  /** The required outcome, when the state of the guest alone does not determine it. */
   readonly outcome?: Outcome;
-  /** Proxmox itself does not know the end. */
+  /** Whether Proxmox itself does not know the result. */
   readonly isUnknown?: boolean;
-  /** For an end that only the timeout decides. All others get a long one, so that a slow machine cannot change their result. */
+  /**
+   * For a result that only the timeout decides. All others get a long timeout, so that a slow machine cannot change
+   * them.
+   */
   readonly taskPatienceMs?: number;
 }
 
 const isTask = ({ by }: Sent): boolean => by === 'task';
 const hasTask = ({ by }: Sent): boolean => by === 'task' || by === 'ha';
 const ends: Readonly<Record<string, End>> = {
-  'ends well': { fault: null, outcome: 'done' },
+  succeeds: { fault: null, outcome: 'done' },
   'ends with warnings': { fault: { kind: 'warn' }, isFor: isTask, outcome: 'done_with_warnings' },
   'ends with an error': { fault: { kind: 'fail', error: 'storage is not online' }, isFor: hasTask },
-  'is stopped by somebody': { fault: { kind: 'stop' }, isFor: hasTask },
+  'is stopped by a user': { fault: { kind: 'stop' }, isFor: hasTask },
   'loses its worker': { fault: { kind: 'die' }, isFor: hasTask, isUnknown: true },
   'loses its worker and its log': {
     fault: { kind: 'die', error: 'unable to read tail (got 0 bytes)' },
     isFor: isTask,
     isUnknown: true,
   },
-  'is refused for lack of a permission': {
+  'is rejected for a missing privilege': {
     fault: { kind: 'refuse', status: 403, error: 'Permission check failed' },
     outcome: 'refused',
   },
-  'is refused with an error': {
+  'is rejected with an error': {
     fault: { kind: 'refuse', error: 'got timeout' },
     outcome: 'refused',
     taskPatienceMs: 5_000,
   },
-  'is answered with an error after it began': { fault: { kind: 'unlisted' }, isFor: isTask, outcome: 'done' },
-  'is taken in part': {
+  'returns an error after its task started': { fault: { kind: 'unlisted' }, isFor: isTask, outcome: 'done' },
+  'is partly applied': {
     fault: { kind: 'partly', key: 'net0' },
     isFor: ({ by, hasSettings }) => by === 'settings' || hasSettings === true,
   },
-  'breaks off between two disks': {
+  'fails between two disks': {
     fault: { kind: 'partly' },
     isFor: ({ removesDisks }) => removesDisks === true,
     outcome: 'partly_done',
   },
-  'has an answer that is lost': { fault: 'lostReply', outcome: 'done' },
+  'loses its response': { fault: 'lostReply', outcome: 'done' },
 };
 
-describe('every end of everything that is sent to Proxmox', () => {
+describe('the result of every guest change sent to Proxmox', () => {
   let service: IntentService;
   const firstVmid = 3_000;
   afterEach(() => service.stop());
 
   const endOf = async (order: Order): Promise<Reported> => {
     const answer = await service.ask(order.person, 'POST', order.route, order.body);
-    // A request whose order Proxmox refused may stay approved.
+    // A request may stay approved after Proxmox rejected its call.
     if (answer.status >= 400) return { status: 'failed', outcome: 'refused', message: answer.text };
     await service.opened[0]?.runsEnded();
     const [reported] = (await eventually(order.ends, (ends) => ends !== null)) ?? [];
@@ -87,7 +90,7 @@ describe('every end of everything that is sent to Proxmox', () => {
     end,
     { fault, isFor = () => true, outcome, isUnknown = false, taskPatienceMs = 120_000 },
   ] of Object.entries(ends))
-    it(`is reported as it was: what ${end}`, async () => {
+    it(`is reported correctly when the call ${end}`, async () => {
       service = await startIntentService({ taskPauseMs: 50, taskPatienceMs, callDeadlineMs: 60_000 });
       await switchOn(service);
       const cases = Object.entries(sentForGuests(service))

@@ -10,7 +10,7 @@ import { storageDetailSchema } from '../../src/contract/model/storageDetail.ts';
 import { keepSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { type Service, startService } from './harness.ts';
 
-describe('what operators look for', function () {
+describe('guest, storage and task details', function () {
   this.timeout(60_000);
   let service: Service;
   before(async () => {
@@ -25,7 +25,7 @@ describe('what operators look for', function () {
   };
   const world = () => service.simulator.world.cluster('lab').world;
 
-  it('storages of a cluster are records of the fleet', async () => {
+  it('the fleet snapshot includes storages', async () => {
     const { storages } = await ask('/fleet', fleetSnapshotSchema);
     const shared = storages.filter(({ node }) => node === null);
     assert.ok(shared.length > 0 && storages.length > shared.length);
@@ -36,7 +36,7 @@ describe('what operators look for', function () {
     }
   });
 
-  it('a guest tells its addresses, its system, its last backup and its replication', async () => {
+  it('guest facts include addresses, operating system, backups and replication', async () => {
     world().replications.push({
       guest: 101,
       target: 'pve3',
@@ -58,7 +58,7 @@ describe('what operators look for', function () {
     assert.equal(missing.status, 404);
   });
 
-  it('a snapshot tells the configuration that it keeps, without its secrets', async () => {
+  it("a snapshot's configuration is returned without secrets", async () => {
     const guest = world().guests.get(101);
     assert.ok(guest);
     const path = '/fleet/clusters/lab/guests/101/snapshots';
@@ -75,7 +75,7 @@ describe('what operators look for', function () {
     assert.ok(config !== null && !('cipassword' in config));
   });
 
-  it('a storage tells how it grows and which guests lie there', async () => {
+  it('storage details include the usage history and the guests with disks there', async () => {
     const { storages } = await ask('/fleet', fleetSnapshotSchema);
     const shared = storages.find(({ node, content }) => node === null && content.includes('images'));
     const detail = await ask(`/fleet/clusters/lab/storages/${shared?.name}`, storageDetailSchema);
@@ -102,7 +102,7 @@ describe('what operators look for', function () {
     );
   });
 
-  it('a guest is found by its address, and a question that is none is refused', async () => {
+  it('a guest is found by address, and invalid searches are rejected', async () => {
     const { nics } = await ask('/fleet/clusters/lab/guests/103/facts', guestFactsSchema);
     const address = nics[0]?.addresses?.[0]?.replace(/\/\d+$/, '') ?? '';
     for (;;) {
@@ -124,7 +124,7 @@ describe('what operators look for', function () {
     assert.equal((await service.ask('/fleet/guests?address=10.0&cluster=nowhere')).status, 404);
   });
 
-  it('tasks that failed are told by the nodes, whenever this server began', async () => {
+  it('failed tasks include those from before the aggregator started', async () => {
     const tasks = world().tasks;
     const nowMs = Date.now();
     const failed = tasks.start('pve2', 'vzdump', '103', nowMs - 3_600_000);
@@ -152,8 +152,8 @@ describe('what operators look for', function () {
     await service.fault('lab', { kind: 'none' });
   });
 
-  it('failing replications and guests that did not start with their node are told while somebody watches', async () => {
-    // Configurations are read once in half an hour, so this takes a server that has read none.
+  it('failing replications and missed starts are reported while a client is watching', async () => {
+    // Configurations are cached for 30 minutes, so this test needs a new aggregator.
     await service.stop();
     service = await startService({ simulator: { clusters: ['lab'] } });
     const { guests, tasks, replications } = world();

@@ -6,13 +6,13 @@ import { callDeadlineMs, eventually, type Service, startService } from './harnes
 type Row = Record<string, unknown>;
 type Summary = Record<'status' | 'groups' | 'resources' | 'rules' | 'errors', Row[]>;
 
-/** A healthy cluster waits this much longer for the others, and the machine may be busy. */
+/** The grace period for slow clusters, and extra time for a busy machine. */
 const graceMs = 1_000;
 const slackMs = 1_500;
 
 const sections = ['status', 'groups', 'resources', 'rules'] as const;
 
-/** What stays the same between two reads of a cluster that nothing happens to. */
+/** Returns the parts of a summary that stay the same while a cluster is idle. */
 function shapeOf(summary: Summary, cluster: string): unknown {
   return Object.fromEntries(
     sections.map((section) => [
@@ -27,7 +27,7 @@ function shapeOf(summary: Summary, cluster: string): unknown {
 
 const summaryPath = '/proxmox/cluster/ha/summary';
 
-describe('a cluster in trouble', () => {
+describe('a failing cluster', () => {
   let service: Service;
   let baseline: Summary;
 
@@ -39,12 +39,12 @@ describe('a cluster in trouble', () => {
 
   before(async () => {
     service = await startService();
-    // Sockets that are opened all at once may miss the short deadline on a busy machine.
+    // On a busy machine, opening all sockets at once may exceed the short timeout.
     baseline = (await eventually(summary, ({ body }) => body.errors.length === 0)).body;
   });
   after(() => service.stop());
 
-  it('is not in trouble at first: every cluster has its rows and none an error', () => {
+  it('has rows and no errors before any fault', () => {
     assert.deepEqual(baseline.errors, []);
     for (const cluster of ['lab', 'prod', 'edge-01']) {
       assert.ok(
@@ -68,9 +68,9 @@ describe('a cluster in trouble', () => {
     ['html', {}],
   ];
   for (const [kind, extra] of faults) {
-    it(`keeps the others complete and quick while it is ${kind}, says so, and recovers`, async () => {
+    it(`reports the fault ${kind} without affecting the others, and recovers`, async () => {
       await service.fault('prod', { kind, ...extra });
-      // The first read meets the fault, the second one knows of it.
+      // The first request encounters the fault, and the second already knows about it.
       for (const known of [false, true]) {
         const { body, durationMs } = await summary();
         for (const healthy of ['lab', 'edge-01']) {
@@ -101,12 +101,12 @@ describe('a cluster in trouble', () => {
   }
 
   for (const kind of ['down', 'refuse', '401', '500', 'brokenJson'] as const) {
-    it(`has its rows again with the first request after it was ${kind}, without anybody asking to refresh`, async () => {
+    it(`recovers from the fault ${kind} on the next request, without a refresh`, async () => {
       await service.fault('prod', { kind });
       await summary();
       await summary();
       await service.fault('prod', { kind: 'none' });
-      // Proxmox takes three seconds to refuse, so the calls from before are still out.
+      // Proxmox takes three seconds to reject a credential, so the earlier requests are still in flight.
       const { body } =
         kind === '401'
           ? await eventually(summary, (reply) => reply.body.errors.length === 0)
@@ -116,7 +116,7 @@ describe('a cluster in trouble', () => {
     });
   }
 
-  it('is reported as failing within a round to those who do not ask for it anew', async () => {
+  it('is reported within one round to clients that use the cache', async () => {
     const asked = async () => {
       const { status, body } = await service.ask(summaryPath);
       assert.equal(status, 200);
@@ -126,13 +126,13 @@ describe('a cluster in trouble', () => {
     await service.fault('prod', { kind: 'hang' });
     const startedMs = performance.now();
     await eventually(asked, (isFailing) => isFailing);
-    // A round is 0.5 s here, and may be a second late before its answers are too old.
+    // A round takes 0.5s here, and its results stay cached for one more second.
     assert.ok(performance.now() - startedMs < 500 + 1_000 + callDeadlineMs + slackMs);
     await service.fault('prod', { kind: 'none' });
     await eventually(asked, (isFailing) => !isFailing);
   });
 
-  it('that sends values of the wrong types still gets rows of the right form, and never "not managed"', async () => {
+  it('that sends wrong types still yields valid rows, and never "not managed"', async () => {
     const managed = baseline.resources.find((row) => row.cluster_name === 'prod');
     const vmid = String(managed?.sid).split(':')[1];
     await service.fault('prod', { kind: 'wrongTypes' });
@@ -156,7 +156,7 @@ describe('a cluster in trouble', () => {
   });
 
   for (const kind of ['500', '401', 'brokenJson', 'html', 'halfBody', 'hang'] as const) {
-    it(`that answers one list with ${kind} only loses that list only`, async () => {
+    it(`loses only the list that fails with ${kind}`, async () => {
       await service.fault('prod', { kind, path: '/cluster/ha/rules' });
       assert.equal((await service.ask('/proxmox/cluster/ha/rules')).status, 200);
       const { body } = await summary();
@@ -172,7 +172,7 @@ describe('a cluster in trouble', () => {
     });
   }
 
-  it('has an error row in the cluster and node routes as well, next to the others', async () => {
+  it('gets an error row in the cluster and node routes', async () => {
     await service.fault('prod', { kind: 'refuse' });
     await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
     const status = (await service.ask('/proxmox/cluster/status')).body as Row[];
@@ -196,7 +196,7 @@ describe('a cluster in trouble', () => {
     await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
   });
 
-  it('keeps its last known records in the fleet, with the reason and age', async () => {
+  it('keeps its last known records in the fleet, along with the error', async () => {
     await service.ask('/fleet/refresh', { method: 'POST' });
     const before = (await service.ask('/fleet')).body as Record<string, Row[]>;
     await service.fault('prod', { kind: 'down' });

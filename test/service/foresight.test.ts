@@ -7,9 +7,14 @@ import {
 } from '../../src/contract/model/maintenance.ts';
 import type { PlacementExplanation } from '../../src/contract/model/placementExplanation.ts';
 import type { WhatIf } from '../../src/contract/model/whatIf.ts';
+import { missingDataMessages } from '../../src/ha/checks/missingDataMessages.ts';
+import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';
+import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
+import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type Service, serviceKey, startService } from './harness.ts';
 
-/** Asks one of the routes that foresee something. */
+/** Posts to a prediction route. */
 async function foresee<Reply>(
   service: Service,
   path: string,
@@ -24,7 +29,7 @@ async function foresee<Reply>(
   return { status: reply.status, text, body: JSON.parse(text) as Reply };
 }
 
-/** Looks again until it is so, seldom enough for the rate limit; the runner's deadline ends it when it never is. */
+/** Polls slowly enough for the rate limit until the condition is met. The test timeout ends it otherwise. */
 async function eventually<T>(look: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
   for (;;) {
     const value = await look();
@@ -33,7 +38,7 @@ async function eventually<T>(look: () => Promise<T>, isMet: (value: T) => boolea
   }
 }
 
-/** On a busy machine the first answers are of a cluster that is not read in full yet, and say so. */
+/** Waits until the cluster is fully read, because on a busy machine the first predictions have unknowns. */
 async function startLab(speed: number): Promise<Service> {
   const service = await startService({ simulator: { clusters: ['lab'], speed } });
   await eventually(
@@ -43,7 +48,7 @@ async function startLab(speed: number): Promise<Service> {
   return service;
 }
 
-describe('foresight over HTTP', () => {
+describe('predictions over HTTP', () => {
   let service: Service;
   before(async () => {
     service = await startLab(1);
@@ -53,7 +58,7 @@ describe('foresight over HTTP', () => {
   const post = <Reply>(path: string, body: unknown) => foresee<Reply>(service, path, body);
   const ask = (body: unknown) => post<WhatIf>('/fleet/what-if', body);
 
-  it('foresees the loss of each node of a live cluster without changing anything', async () => {
+  it('predict the failure of each node without changing anything', async () => {
     for (const node of ['pve1', 'pve2', 'pve3']) {
       const { status, body, text } = await ask({ cluster: 'lab', nodes: [node] });
       assert.equal(status, 200, text);
@@ -67,37 +72,50 @@ describe('foresight over HTTP', () => {
     const dongle = (await ask({ cluster: 'lab', nodes: ['pve3'] })).body.resources.find(
       ({ sid }) => sid === 'vm:104',
     );
-    assert.deepEqual([dongle?.fate, dongle?.why], ['stuck', 'Group dongle allows only pve3.']);
+    assert.deepEqual(
+      [dongle?.fate, dongle?.why],
+      ['stuck', predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' })],
+    );
     assert.equal((await ask({ cluster: 'lab', nodes: ['pve1', 'pve2'] })).body.quorum.holds, false);
   });
 
-  it('refuses clusters it does not have and requests it does not understand', async () => {
+  it('reject unknown clusters and invalid requests', async () => {
     assert.equal((await ask({ cluster: 'nowhere', nodes: ['pve1'] })).status, 404);
     assert.equal((await ask({ cluster: 'lab', nodes: [] })).status, 422);
     assert.equal((await ask({ cluster: 'lab', nodes: ['pve1'], apply: true })).status, 422);
     const { body } = await ask({ cluster: 'lab', nodes: ['pve9'] });
-    assert.match(body.unknowns.join(), /no node pve9/);
+    assert.match(body.unknowns.join(), messagePattern(missingDataMessages.nodeNotFound, { node: 'pve9' }));
     assert.equal(body.isExact, false);
   });
 
-  it('tells whether a node of a live cluster may be taken out of service', async () => {
+  it('check whether a node is ready for maintenance', async () => {
     const check = (body: unknown) => post<MaintenanceReadiness>('/fleet/maintenance-readiness', body);
     const { status, body, text } = await check({ cluster: 'lab', node: 'pve3' });
     assert.equal(status, 200, text);
     assert.deepEqual([body.answer, body.drain.state], ['blocked', 'inUse'], text);
-    assert.match(body.reasons.join(' '), /vm:104 cannot leave\. Group dongle allows only pve3\./);
+    assert.match(
+      body.reasons.join(' '),
+      messagePattern(readinessMessages.resourceCannotMove, {
+        sid: 'vm:104',
+        reason: predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' }),
+      }),
+    );
     assert.equal((await check({ cluster: 'nowhere', node: 'pve1' })).status, 404);
     assert.equal((await check({ cluster: 'lab', node: '' })).status, 422);
     assert.equal((await check({ cluster: 'lab', node: 'pve9' })).body.answer, 'unknown');
   });
 
-  it('explains where a resource of a live cluster is', async () => {
+  it('explain the placement of a resource', async () => {
     const explain = (body: unknown) => post<PlacementExplanation>('/fleet/placement', body);
     const { status, body, text } = await explain({ cluster: 'lab', sid: 'vm:104' });
     assert.equal(status, 200, text);
-    assert.equal(
+    assert.match(
       body.answer,
-      'vm:104 is on pve3 because group dongle allows no other node that can be used.',
+      messagePattern(explanationMessages.onlyAllowedNode, {
+        sid: 'vm:104',
+        node: 'pve3',
+        rule: /.*dongle.*/,
+      }),
     );
     assert.deepEqual([body.movement, body.best], ['stays', 'pve3'], text);
     assert.deepEqual(
@@ -116,13 +134,13 @@ describe('foresight over HTTP', () => {
   });
 });
 
-describe('a loss foreseen and done', () => {
+describe('a predicted node failure', () => {
   const losses: readonly (readonly [cluster: string, nodes: readonly string[], what: string])[] = [
     ['lab', ['pve2'], 'the master of a cluster with HA groups'],
     ['prod', ['px-02', 'px-04'], 'the master and another node of a cluster with HA rules and static load'],
   ];
   for (const [cluster, nodes, what] of losses)
-    it(`lands everything where it was foreseen: ${what}`, async () => {
+    it(`moves every resource to its predicted node: ${what}`, async () => {
       const service = await startService({
         simulator: { clusters: [cluster], speed: 60, listenersPerCluster: 5 },
       });
@@ -157,7 +175,7 @@ describe('a loss foreseen and done', () => {
     });
 });
 
-describe('a drain foreseen and done', () => {
+describe('a predicted drain', () => {
   let service: Service;
   beforeEach(async () => {
     service = await startLab(60);
@@ -178,7 +196,7 @@ describe('a drain foreseen and done', () => {
     assert.ok(reply.ok, await reply.text());
   };
 
-  it('lands everything where it was foreseen, counts what moved, and knows a node that was switched off', async () => {
+  it('moves resources as predicted, counts them, and detects the power-off', async () => {
     const foreseen = await ready('pve2');
     assert.equal(foreseen.isExact, true, foreseen.unknowns.join());
     const moves = foreseen.resources.filter(({ fate }) => fate === 'moves');

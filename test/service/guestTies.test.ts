@@ -3,7 +3,7 @@ import type { GuestTies } from '../../src/contract/model/guestTies.ts';
 import type { Fault } from '../../src/simulator/faults/fault.ts';
 import { callDeadlineMs, type Service, serviceKey, startService, until } from './harness.ts';
 
-/** Keeps a fleet stream open until it is told to end. */
+/** Opens a fleet stream and returns a function that closes it. */
 async function openStream(service: Service): Promise<() => void> {
   const abort = new AbortController();
   await fetch(`${service.url}/fleet/stream`, {
@@ -30,7 +30,7 @@ const configCalls = (service: Service): number =>
     .flatMap((log) => Object.entries(log.counts.byPath))
     .reduce((sum, [path, count]) => sum + (path.endsWith('/config') && /qemu|lxc/.test(path) ? count : 0), 0);
 
-describe('what ties guests of a live cluster to their nodes', () => {
+describe('the local resources of guests', () => {
   let service: Service;
   let end: () => void = () => undefined;
   afterEach(async () => {
@@ -39,14 +39,14 @@ describe('what ties guests of a live cluster to their nodes', () => {
     await service.stop();
   });
 
-  it('is read while a stream is open, one call for each HA-managed guest, and one for each other that is off', async () => {
+  it('are read while a stream is open, with one request per HA guest and per other stopped guest', async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });
     end = await openStream(service);
     await until(() => tiesOf(service).size > 0 && tiesOf(service).size === managed().length);
     function managed(): number[] {
       return ['pve1', 'pve2', 'pve3'].flatMap((node) => managedOn(service, node));
     }
-    // Of guests that are off it says whether they are to start with their node.
+    // Stopped guests are read to check whether they start at boot.
     const off = service.collector
       .snapshot()
       .guests.filter(
@@ -73,7 +73,7 @@ describe('what ties guests of a live cluster to their nodes', () => {
     );
   });
 
-  it('costs nothing where nobody watches: neither the fleet nor a summary reads a configuration', async () => {
+  it('are not read for a fleet snapshot or an HA summary', async () => {
     service = await startService({ simulator: { clusters: 1, nodes: 3, guests: 60, ha: 50 } });
     await service.ask('/fleet');
     await service.ask('/proxmox/cluster/ha/summary');
@@ -83,7 +83,7 @@ describe('what ties guests of a live cluster to their nodes', () => {
       assert.equal(log.counts.byPath['GET /cluster/replication'], undefined);
   });
 
-  it('is read for the question that needs it, of the guests it is about', async () => {
+  it('are read on demand for the guests that a prediction affects', async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });
     const reply = await fetch(`${service.url}/fleet/what-if`, {
       method: 'POST',
@@ -105,14 +105,14 @@ describe('what ties guests of a live cluster to their nodes', () => {
     'wrongTypes',
     'refuse',
   ] as const)
-    it(`stays unknown for the guests of one node whose configurations end in ${kind}, and delays nothing else`, async () => {
+    it(`stay unknown on a node whose configurations fail with ${kind}, without delaying anything else`, async () => {
       service = await startService({ simulator: { clusters: ['lab', 'prod'] } });
       const fault: Fault = { kind, path: '/nodes/pve2' };
       await service.fault('lab', fault);
       end = await openStream(service);
       const isKnown = (vmid: number): boolean => tiesOf(service).has(vmid);
       await until(() => managedOn(service, 'px-02').length > 0 && managedOn(service, 'px-02').every(isKnown));
-      // A refused credential is one for all nodes: then nothing more is asked for a while.
+      // A rejected credential applies to all nodes, so the whole cluster backs off.
       if (kind !== '401')
         await until(() => ['pve1', 'pve3'].every((node) => managedOn(service, node).every(isKnown)));
       assert.deepEqual(managedOn(service, 'pve2').filter(isKnown), []);

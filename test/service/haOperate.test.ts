@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { eventually, until } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
 
 const clusters = ['lab', 'prod'] as const;
 type ClusterName = (typeof clusters)[number];
 
-describe('operating the HA of simulated clusters', () => {
+describe('HA operations on simulated clusters', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService({ clusters });
@@ -33,7 +35,7 @@ describe('operating the HA of simulated clusters', () => {
     );
     return run.results;
   };
-  /** Does one thing and says how it ended. */
+  /** Runs one step and returns its result. */
   const operate = async (cluster: ClusterName, step: object) => {
     const [item] = await runOf(cluster, [step]);
     assert.ok(item);
@@ -41,19 +43,19 @@ describe('operating the HA of simulated clusters', () => {
   };
   const resource = (cluster: ClusterName, sid: string) => world(cluster).store.resources.get(sid);
 
-  it('adds a guest to HA as it is, and takes it out again', async () => {
+  it('adds a guest to HA in its current power state, and removes it again', async () => {
     const off = { vmid: 150 };
     assert.deepEqual(await operate('lab', { verb: 'add_to_ha', ...off }), [
       'succeeded',
       null,
-      'HA manages it now.',
+      haStepMessages.added(),
     ]);
     assert.equal(resource('lab', 'vm:150')?.state, 'stopped');
     assert.equal(world('lab').guests.get(150)?.status, 'stopped');
     assert.deepEqual(await operate('lab', { verb: 'add_to_ha', ...off }), [
       'skipped',
       'already_so',
-      'HA manages it already.',
+      haStepMessages.alreadyManaged(),
     ]);
     const running = { verb: 'add_to_ha', vmid: 110, options: { group: 'amd-only', max_restart: 2 } };
     assert.equal((await operate('lab', running))[0], 'succeeded');
@@ -68,26 +70,46 @@ describe('operating the HA of simulated clusters', () => {
       assert.deepEqual(await operate('lab', { verb: 'remove_from_ha', vmid }), [
         'succeeded',
         null,
-        'HA leaves it alone now.',
+        haStepMessages.removed(),
       ]);
     assert.equal(resource('lab', 'vm:110'), undefined);
     assert.equal(world('lab').guests.get(110)?.status, 'running');
     assert.equal((await operate('lab', { verb: 'remove_from_ha', vmid: 110 }))[0], 'skipped');
   });
 
-  it('waits until HA and the guest are as requested', async () => {
+  it('waits until HA and the guest reach the requested state', async () => {
     const wish = (state: string) => operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state } });
-    assert.deepEqual(await wish('started'), ['skipped', 'already_so', 'HA has it started already.']);
-    assert.deepEqual(await wish('stopped'), ['succeeded', null, 'HA has it stopped.']);
+    assert.deepEqual(await wish('started'), [
+      'skipped',
+      'already_so',
+      haStepMessages.stateAlreadySet({ state: 'started' }),
+    ]);
+    assert.deepEqual(await wish('stopped'), [
+      'succeeded',
+      null,
+      haStepMessages.stateSet({ state: 'stopped' }),
+    ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'stopped');
-    assert.deepEqual(await wish('started'), ['succeeded', null, 'HA has it started.']);
+    assert.deepEqual(await wish('started'), [
+      'succeeded',
+      null,
+      haStepMessages.stateSet({ state: 'started' }),
+    ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');
-    assert.deepEqual(await wish('ignored'), ['succeeded', null, 'HA has it ignored.']);
+    assert.deepEqual(await wish('ignored'), [
+      'succeeded',
+      null,
+      haStepMessages.stateSet({ state: 'ignored' }),
+    ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');
-    assert.deepEqual(await wish('started'), ['succeeded', null, 'HA has it started.']);
+    assert.deepEqual(await wish('started'), [
+      'succeeded',
+      null,
+      haStepMessages.stateSet({ state: 'started' }),
+    ]);
   });
 
-  it('shows in the published HA routes with the next request', async () => {
+  it('is visible in the proxbox-api HA routes immediately', async () => {
     const state = async () =>
       (await service.ask('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
     assert.equal(await state(), 'started');
@@ -98,7 +120,7 @@ describe('operating the HA of simulated clusters', () => {
     }
   });
 
-  it('changes the settings of a resource, and takes away those that are emptied', async () => {
+  it('changes the settings of a resource, and deletes emptied ones', async () => {
     const change = (options: object) => operate('lab', { verb: 'change_ha_resource', vmid: 101, options });
     assert.equal((await change({ max_restart: 3, max_relocate: 0 }))[0], 'succeeded');
     assert.deepEqual(
@@ -115,22 +137,34 @@ describe('operating the HA of simulated clusters', () => {
     assert.deepEqual([status, /HA group 'nowhere' does not exist/.test(message ?? '')], ['failed', true]);
   });
 
-  it('moves a guest through HA, running or by a restart', async () => {
+  it('migrates and relocates a guest through HA', async () => {
     const { guestNodes } = world('prod').store;
     const from = guestNodes.get(1021);
     const to = from === 'px-05' ? 'px-04' : 'px-05';
     const move = (verb: string, target: string | undefined) =>
       operate('prod', { verb, vmid: 1021, options: { target } });
-    assert.deepEqual(await move('migrate_with_ha', to), ['succeeded', null, `Moved to ${to}.`]);
-    assert.deepEqual(await move('migrate_with_ha', to), ['skipped', 'already_so', `Already on ${to}.`]);
-    assert.deepEqual(await move('relocate_with_ha', from), ['succeeded', null, `Moved to ${from}.`]);
+    assert.deepEqual(await move('migrate_with_ha', to), [
+      'succeeded',
+      null,
+      guestOperationMessages.migrated({ target: to }),
+    ]);
+    assert.deepEqual(await move('migrate_with_ha', to), [
+      'skipped',
+      'already_so',
+      guestOperationMessages.alreadyOnNode({ target: to }),
+    ]);
+    assert.deepEqual(await move('relocate_with_ha', from), [
+      'succeeded',
+      null,
+      guestOperationMessages.migrated({ target: from }),
+    ]);
     assert.equal(guestNodes.get(1021), from);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');
     const [status, reason] = await move('migrate_with_ha', 'px-99');
     assert.deepEqual([status, reason], ['failed', 'target_not_allowed']);
   });
 
-  it('says why HA gave up on a guest, and gets it out of its error', async () => {
+  it('reports why HA failed to start a guest, and clears the error state', async () => {
     const wish = (state: string) => ({ verb: 'set_ha_state', vmid: 104, options: { state } });
     assert.equal((await operate('lab', wish('stopped')))[0], 'succeeded');
     await service.admin('/tasks/fault', {
@@ -149,12 +183,12 @@ describe('operating the HA of simulated clusters', () => {
     const wayOut = await runOf('lab', [wish('disabled'), wish('started')]);
     assert.deepEqual(
       wayOut.map(({ message }) => message),
-      ['HA has it disabled.', 'HA has it started.'],
+      [haStepMessages.stateSet({ state: 'disabled' }), haStepMessages.stateSet({ state: 'started' })],
     );
     assert.equal(world('lab').guests.get(104)?.status, 'running');
   });
 
-  it('gives no second order while HA moves a guest, which would be dropped without a word', async () => {
+  it('rejects a second request while HA is moving a guest', async () => {
     const { guestNodes } = world('lab').store;
     const from = guestNodes.get(102);
     const others = ['pve1', 'pve2', 'pve3'].filter((node) => node !== from);
@@ -168,17 +202,17 @@ describe('operating the HA of simulated clusters', () => {
     await until(() => world('lab').store.managerStatus?.service_status['vm:102']?.state === 'migrate');
     assert.deepEqual((await operate('lab', move(others[1]))).slice(0, 2), ['failed', 'ha_busy']);
     const [moved] = await first;
-    assert.equal(moved?.message, `Moved to ${others[0]}.`);
+    assert.equal(moved?.message, guestOperationMessages.migrated({ target: String(others[0]) }));
     assert.match(moved.proxmox_upid ?? '', /:qmigrate:102:/);
   });
 
-  it('takes the entry of a guest that is gone out of HA', async () => {
+  it('removes the HA resource of a deleted guest', async () => {
     world('lab').guests.delete(105);
     assert.equal((await operate('lab', { verb: 'remove_from_ha', vmid: 105 }))[0], 'succeeded');
     assert.equal(resource('lab', 'vm:105'), undefined);
   });
 
-  it('disarms HA in the mode that was chosen, and arms it again', async () => {
+  it('disarms HA in the chosen mode, and arms it again', async () => {
     const disarm = (mode: string) => operate('prod', { verb: 'disarm_ha', options: { mode } });
     const freeze = await disarm('freeze');
     assert.deepEqual(freeze.slice(0, 2), ['succeeded', null], String(freeze[2]));
@@ -193,7 +227,7 @@ describe('operating the HA of simulated clusters', () => {
     assert.deepEqual((await operate('lab', { verb: 'arm_ha' })).slice(0, 2), ['failed', 'not_offered']);
   });
 
-  it('creates, changes and deletes rules, and says what is wrong with one', async () => {
+  it('creates, changes and deletes rules, and rejects invalid ones', async () => {
     const rule = (verb: string, name: string, options: object = {}) =>
       operate('prod', { verb, name, options }).then(([status, reason, message]) => [
         status,
@@ -205,14 +239,23 @@ describe('operating the HA of simulated clusters', () => {
       resources: ['vm:1021'],
     };
     const { rules } = world('prod').store;
-    assert.deepEqual(await rule('create_ha_rule', 'pay', pinned), ['succeeded', 'Created.']);
+    assert.deepEqual(await rule('create_ha_rule', 'pay', pinned), [
+      'succeeded',
+      haStepMessages.sectionCreated(),
+    ]);
     assert.deepEqual(await rule('create_ha_rule', 'pay', pinned), ['skipped', 'already_so']);
     const strict = { ...pinned, strict: true, comment: 'PCI' };
     assert.deepEqual(await rule('create_ha_rule', 'pay', strict), ['failed', 'name_taken']);
-    assert.deepEqual(await rule('change_ha_rule', 'pay', strict), ['succeeded', 'Changed.']);
+    assert.deepEqual(await rule('change_ha_rule', 'pay', strict), [
+      'succeeded',
+      haStepMessages.sectionChanged(),
+    ]);
     const stored = rules.get('pay');
     assert.deepEqual([stored?.type === 'node-affinity' && stored.strict, stored?.comment], [1, 'PCI']);
-    assert.deepEqual(await rule('change_ha_rule', 'pay', pinned), ['succeeded', 'Changed.']);
+    assert.deepEqual(await rule('change_ha_rule', 'pay', pinned), [
+      'succeeded',
+      haStepMessages.sectionChanged(),
+    ]);
     assert.equal(rules.get('pay')?.comment, undefined);
     const apart = { type: 'resource-affinity', affinity: 'negative', resources: ['vm:1021', 'vm:1040'] };
     assert.deepEqual(await rule('change_ha_rule', 'pay', apart), ['failed', 'other_type']);
@@ -224,7 +267,7 @@ describe('operating the HA of simulated clusters', () => {
     const [status, message] = await rule('create_ha_rule', 'twice', pinned);
     assert.equal(status, 'failed');
     assert.match(String(message), /proxmox_error/);
-    assert.deepEqual(await rule('delete_ha_rule', 'pay'), ['succeeded', 'Deleted.']);
+    assert.deepEqual(await rule('delete_ha_rule', 'pay'), ['succeeded', haStepMessages.sectionDeleted()]);
     assert.deepEqual(await rule('delete_ha_rule', 'pay'), ['skipped', 'already_so']);
     assert.deepEqual((await operate('lab', { verb: 'delete_ha_rule', name: 'pay' })).slice(0, 2), [
       'failed',
@@ -242,19 +285,19 @@ describe('operating the HA of simulated clusters', () => {
     const nodes = [{ name: 'pve1', priority: 3 }, { name: 'pve3' }];
     assert.deepEqual(await group('create_ha_group', 'fast', { nodes, restricted: true }), [
       'succeeded',
-      'Created.',
+      haStepMessages.sectionCreated(),
     ]);
     assert.deepEqual(await group('change_ha_group', 'fast', { nodes, comment: 'SSD' }), [
       'succeeded',
-      'Changed.',
+      haStepMessages.sectionChanged(),
     ]);
     const stored = world('lab').store.groups.get('fast');
     assert.deepEqual([stored?.restricted ?? 0, stored?.comment], [0, 'SSD']);
     assert.deepEqual(await group('delete_ha_group', 'dongle'), ['failed', 'group_used']);
-    assert.deepEqual(await group('delete_ha_group', 'fast'), ['succeeded', 'Deleted.']);
+    assert.deepEqual(await group('delete_ha_group', 'fast'), ['succeeded', haStepMessages.sectionDeleted()]);
   });
 
-  it('does nothing to rules that somebody else has changed in the meantime', async () => {
+  it('rejects a rule change after a concurrent change', async () => {
     const digest = async () => {
       const fleet = await service.ask('mira', 'GET', '/fleet');
       const rules = (fleet.body as unknown as { rules: { cluster: string; digest: string }[] }).rules;
@@ -275,9 +318,9 @@ describe('operating the HA of simulated clusters', () => {
     assert.deepEqual((await change('second')).slice(0, 2), ['failed', 'changed_since']);
   });
 
-  it('needs quorum, which may be lost between look and click', async () => {
+  it('checks quorum again at execution', async () => {
     for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
-    // An order that is taken before the others are missed waits for an HA that no longer works.
+    // A request accepted before the node notices the quorum loss would wait for an HA stack that no longer works.
     await eventually(
       async () => (await service.ask('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot,
       ({ clusters }) => clusters.find(({ key }) => key === 'lab')?.quorum.state === 'notQuorate',

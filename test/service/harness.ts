@@ -15,9 +15,11 @@ import {
   startSimulator,
 } from '../../src/simulator/simulator.ts';
 
+/** Runs the real aggregator against the simulator for the service tests. */
+
 export const serviceKey = 'a-key-of-at-least-thirty-two-characters';
 
-/** Short, so that a hanging Proxmox costs a test little time. */
+/** Short, so that tests with a hanging Proxmox finish quickly. */
 export const callDeadlineMs = 600;
 
 export interface JsonReply {
@@ -27,7 +29,7 @@ export interface JsonReply {
   readonly durationMs: number;
 }
 
-/** Asks over a socket of its own. */
+/** Sends a request over a new connection. */
 export function request(
   url: string,
   options: { method?: string; key?: string | null; isAnew?: boolean } = {},
@@ -67,7 +69,7 @@ export function request(
   });
 }
 
-/** Configuration that reads every listener of the given clusters, pinned to the certificates they offer. */
+/** Returns a configuration with every listener of these clusters, each pinned to its certificate. */
 export function configFor(
   clusters: readonly SimulatedCluster[],
   change: Partial<AggregatorConfigInput> = {},
@@ -84,7 +86,7 @@ export function configFor(
     apiKeys: [{ key: serviceKey }],
     callDeadlineMs,
     pollIntervalMs: 500,
-    // Tests ask again until something happens.
+    // Tests poll frequently.
     rateLimitPerMinute: 100_000,
     ...change,
   };
@@ -92,27 +94,27 @@ export function configFor(
 
 export interface ServiceOptions {
   readonly simulator?: SimulatorOptions;
-  /** Makes the configuration from the clusters that run. */
+  /** Builds the configuration from the running clusters. */
   readonly config?: (clusters: readonly SimulatedCluster[]) => AggregatorConfigInput;
   readonly logger?: Logger;
-  /** The aggregator's clock. With a fake one, no deadline passes and nothing is read ahead. */
+  /** The aggregator's clock. With a fake clock, nothing times out or is prefetched. */
   readonly clock?: Clock;
 }
 
-/** The real aggregator over the real simulator, in this process, over real sockets. */
+/** An aggregator and a simulator in this process, connected over real sockets. */
 export interface Service {
   readonly simulator: Simulator;
   readonly collector: FleetCollector;
   readonly url: string;
-  /** @param options `isAnew`: Proxmox has to be asked, whatever was read a moment ago. */
+  /** Sends a request. `bypassCache` forces a request to Proxmox. */
   ask(path: string, options?: { method?: string; isAnew?: boolean }): Promise<JsonReply>;
-  /** Puts a fault in force; `none` ends it. */
+  /** Activates a fault. `none` clears it. */
   fault(cluster: string, fault: Fault): Promise<void>;
   stop(): Promise<void>;
 }
 
 export async function startService(options: ServiceOptions = {}): Promise<Service> {
-  // A real node takes 3 s to refuse a credential, longer than a call may take here.
+  // A real node takes 3s to reject a credential, which exceeds the timeout here.
   const simulator = await startSimulator({ calm: true, unauthorizedDelayMs: 0, ...options.simulator });
   const config = resolveConfig(parseConfig((options.config ?? configFor)(simulator.clusters)), {});
   const logger = options.logger ?? nullLogger;
@@ -143,12 +145,12 @@ export async function startService(options: ServiceOptions = {}): Promise<Servic
 /** Pause between two checks, so that a waiting test leaves the processor to the code it waits for. */
 const pollIntervalMs = 10;
 
-/** Waits for something that will happen by itself; the runner's deadline ends it when it does not. */
+/** Waits until a condition is met. The test timeout ends it otherwise. */
 export async function until(isMet: () => boolean): Promise<void> {
   while (!isMet()) await delay(pollIntervalMs);
 }
 
-/** Asks until the answer is as wanted; the runner's deadline ends it when it never is. */
+/** Polls until the result meets a condition. The test timeout ends it otherwise. */
 export async function eventually<T>(ask: () => Promise<T>, isWanted: (answer: T) => boolean): Promise<T> {
   for (;;) {
     const answer = await ask();

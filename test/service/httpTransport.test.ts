@@ -78,7 +78,7 @@ describe('requests to an aggregator', () => {
     return error;
   };
 
-  it('count a Retry-After date from the own clock where the server tells no time', async () => {
+  it('measure a Retry-After date against the local clock if the server sends no date', async () => {
     let date: string | null = null;
     const port = await plain((_request, response) => {
       response.sendDate = false;
@@ -116,13 +116,13 @@ describe('requests to an aggregator', () => {
     }
   });
 
-  it('carry the key in its header and nowhere else', async () => {
+  it('send the key only in its header', async () => {
     const port = await plain(json);
     const reply = await ask(`http://127.0.0.1:${port}`);
     assert.equal(reply.body, '{"version":"1"}');
     assert.deepEqual(seenKeys, [key]);
   });
-  it('accept the pinned certificate although nobody vouches for it', async () => {
+  it('accept a pinned certificate from an untrusted issuer', async () => {
     const port = await secure(json);
     const reply = await ask(`https://127.0.0.1:${port}`, {
       verify: true,
@@ -130,7 +130,7 @@ describe('requests to an aggregator', () => {
     });
     assert.equal(reply.status, 200);
   });
-  it('send nothing to a server with another certificate than the pinned one', async () => {
+  it('send nothing to a server whose certificate does not match the pin', async () => {
     const port = await secure(json);
     const wrong = 'AA:'.repeat(31).concat('AA');
     const error = await failsWith(
@@ -141,26 +141,26 @@ describe('requests to an aggregator', () => {
     assert.equal(error.fleetError.expectedFingerprint, wrong);
     assert.deepEqual(seenKeys, []);
   });
-  it('send nothing to a server whose certificate nobody vouches for, and show that certificate', async () => {
+  it('send nothing to a server with an untrusted certificate, and report that certificate', async () => {
     const port = await secure(json);
     const error = await failsWith('tlsUntrusted', ask(`https://127.0.0.1:${port}`));
     assert.equal(error.fleetError.certificate?.subject, 'aggregator.test');
     assert.deepEqual(seenKeys, []);
   });
-  it('go through unverified only when told to', async () => {
+  it('skip verification only if it is disabled', async () => {
     const port = await secure(json);
     assert.equal((await ask(`https://127.0.0.1:${port}`, { verify: false, fingerprint: null })).status, 200);
   });
-  it('recognise HTTP spoken to an HTTPS port', async () => {
+  it('detect HTTP on an HTTPS port', async () => {
     const port = await secure(json);
     await failsWith('plainToTlsPort', ask(`http://127.0.0.1:${port}`));
     assert.deepEqual(seenKeys, []);
   });
-  it('recognise HTTPS spoken to a plain port', async () => {
+  it('detect HTTPS on a plain HTTP port', async () => {
     const port = await plain(json);
     await failsWith('tlsToPlainPort', ask(`https://127.0.0.1:${port}`));
   });
-  it('tell an old version of TLS, and any other failed handshake, from a port without HTTPS', async () => {
+  it('distinguish an old TLS version from other handshake failures', async () => {
     const port = (options: https.ServerOptions): Promise<number> =>
       listen(https.createServer({ key: certificate.key, cert: certificate.cert, ...options }, json));
     const old = await port({ minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' });
@@ -175,7 +175,7 @@ describe('requests to an aggregator', () => {
     'ends with a 408': (socket) => socket.end(timedOut),
   };
   for (const [how, close] of Object.entries(farewells))
-    describe(`on a connection that the server ${how} when the next request comes`, () => {
+    describe(`on a connection that the server ${how} as the next request arrives`, () => {
       let log: string[];
       let connection: HttpConnection;
       beforeEach(async () => {
@@ -198,12 +198,12 @@ describe('requests to an aggregator', () => {
       const send = (method: 'GET' | 'POST') =>
         connection.request({ method, path: '/', headers: {}, deadlineMs: 5_000 });
 
-      it('are sent once more when they only read', async () => {
+      it('are retried once if they only read', async () => {
         await send('GET');
         assert.equal((await send('GET')).status, 200);
         assert.deepEqual(log, ['GET answered', 'GET closed', 'GET answered']);
       });
-      it('are never sent twice when they change something', async () => {
+      it('are never retried if they write', async () => {
         await send('GET');
         const outcome = await send('POST').then(
           ({ status }) => status,
@@ -213,7 +213,7 @@ describe('requests to an aggregator', () => {
         assert.deepEqual(log, ['GET answered', 'POST closed']);
       });
     });
-  it('end at their deadline when nothing comes, headers or the rest of a body', async () => {
+  it('time out while waiting for the headers or the rest of the body', async () => {
     const silent = await plain(() => undefined);
     await failsWith('timeout', ask(`http://127.0.0.1:${silent}`, undefined, 150));
     const half = await plain((_request, response) => {
@@ -222,7 +222,7 @@ describe('requests to an aggregator', () => {
     });
     await failsWith('timeout', ask(`http://127.0.0.1:${half}`, undefined, 150));
   });
-  it('tell a refused connection from one that was cut', async () => {
+  it('distinguish a refused connection from a reset one', async () => {
     const port = await plain(json);
     const [server] = servers.splice(0);
     await new Promise((resolve) => server?.close(resolve));

@@ -1,24 +1,37 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
+import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
+import { capacityAlarmMessages } from '../../src/domain/alarms/capacityAlarmMessages.ts';
+import { connectivityAlarmMessages } from '../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
+import { haAlarmMessages } from '../../src/domain/alarms/haAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
+import { upkeepAlarmMessages } from '../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { SurvivalWatch } from '../../src/domain/prediction/survivalWatch.ts';
+import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { LiveCluster } from '../../src/simulator/world/world.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { buildError, FakeConnection } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type Service, startService } from './harness.ts';
 
-/** What an operator sees without a click: the status bar, and the row of each cluster. */
+/** What a user sees without clicking: the status bar and the row of each cluster. */
 interface FirstLines {
   readonly bar: string;
   readonly rows: string;
-  /** The hover of the status bar, with what each alarm means. */
+  /** The status bar's tooltip, which explains each alarm. */
   readonly hover: string;
 }
 
-/** A console over what the aggregator reads of the simulator, with a second connection that may be broken. */
+/** Builds the UI model over the aggregator's data, optionally with a second, broken connection. */
 function openConsole({ collector }: Service, isOtherBroken: boolean) {
   const connection = new FakeConnection(collector.snapshot());
   const model = new FleetModel(systemClock);
@@ -51,9 +64,9 @@ interface Incident {
   readonly title: string;
   readonly cluster?: 'prod' | 'lab';
   readonly stage: (service: Service, live: LiveCluster) => Promise<void> | void;
-  /** Whether it is there before anything is read, because it is read now and then only. */
+  /** Whether the incident must exist before the first poll, because that data is read rarely. */
   readonly isThere?: boolean;
-  /** Must stand in the status bar. */
+  /** The expected status bar text. */
   readonly bar: RegExp;
   readonly hover?: RegExp;
   readonly isOtherBroken?: boolean;
@@ -66,20 +79,45 @@ const power =
       for (const node of nodes) behaviour.setNodePower(node, false, nowMs);
     });
 
+/** Matches the patterns in this order. */
+const inOrder = (...patterns: readonly RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join('.*'), 's');
+
+const count = /\d+/;
+
+/** Matches a headline such as "px-04 offline for 20s, 4 guests down". */
+const nodesOffline = (nodes: string): RegExp =>
+  messagePattern(alarmMessages.withImpact, {
+    headline: messagePattern(alarmMessages.withAge, {
+      condition: alarmMessages.withSubject({ subject: nodes, condition: nodeAlarmMessages.offline() }),
+      age: /\d+[sm][^,]*/,
+    }),
+    impact: messagePattern(alarmMessages.guestsDown, { count }),
+  });
+
+/** Matches a headline that comes first in the status bar, after its icon and optional cluster name. */
+const leading = (headline: RegExp): RegExp =>
+  new RegExp(`^\\$\\([a-z-]+\\) (?:prod: )?${headline.source}`, 's');
 const incidents: readonly Incident[] = [
   {
-    title: 'a node is dead',
+    title: 'a node is offline',
     stage: power('px-04'),
-    bar: /^\$\([a-z-]+\) px-04 lost \d+ (s|min)[^·]* · \d+ guests down/,
-    hover: /guests? without HA stays? down/,
+    bar: leading(nodesOffline('px-04')),
+    hover: messagePattern(recoveryMessages.unmanaged),
   },
   {
-    title: 'two sites are cut from each other',
+    title: 'the network is partitioned',
     stage: ({ simulator }) =>
       simulator.world.command('prod', (behaviour, nowMs) => {
         for (const node of ['px-03', 'px-04', 'px-05']) behaviour.setNodeIsolated(node, true, nowMs);
       }),
-    bar: /prod: (no quorum \d\/5|network split).* · /,
+    bar: inOrder(
+      /prod: /,
+      new RegExp(
+        `(?:${messagePattern(quorumAlarmMessages.noQuorumWithVotesAndAge, { votes: /\d\D+5.*?/ }).source}|${messagePattern(quorumStateMessages.split).source})`,
+      ),
+      /, /,
+    ),
   },
   {
     title: 'a storage is full',
@@ -88,7 +126,11 @@ const incidents: readonly Incident[] = [
       assert.ok(storage !== undefined);
       for (const place of storage.usedBytes.keys()) storage.usedBytes.set(place, storage.totalBytes);
     },
-    bar: /storage ceph-vm 100 % full · \d+ guests about to stop/,
+    bar: inOrder(
+      /ceph-vm /,
+      messagePattern(capacityAlarmMessages.storageFull, { percent: '100%' }),
+      messagePattern(capacityAlarmMessages.guestsAboutToStop, { count }),
+    ),
   },
   {
     title: 'a guest is paused by an I/O error',
@@ -97,18 +139,35 @@ const incidents: readonly Incident[] = [
       assert.ok(guest !== undefined);
       guest.status = 'io-error';
     },
-    bar: /db-01 paused by a storage error .*· 1 guest down/,
+    bar: inOrder(
+      /db-01 /,
+      messagePattern(guestAlarmMessages.ioError),
+      messagePattern(alarmMessages.guestsDown, { count: 1 }),
+    ),
   },
   {
     title: 'a cluster cannot be reached',
     stage: (service) => service.fault('prod', { kind: 'down' }),
-    bar: /prod: no answer \d+ (s|min)[^·]* · state of \d+ guests unknown/,
+    bar: inOrder(
+      /prod: /,
+      messagePattern(alarmMessages.withAge, {
+        condition: connectivityAlarmMessages.unreachable(),
+        age: /\d+[sm]/,
+      }),
+      messagePattern(connectivityAlarmMessages.guestsUnknown, { count }),
+    ),
   },
   {
     title: 'HA is disarmed',
     stage: ({ simulator }) =>
       simulator.world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
-    bar: /prod: HA disarm(ing|ed).* · no failover for \d+ guests/,
+    bar: inOrder(
+      /prod: /,
+      new RegExp(
+        `(?:${[haAlarmMessages.disarmed, haAlarmMessages.disarming].map((message) => messagePattern(message).source).join('|')})`,
+      ),
+      messagePattern(haAlarmMessages.noFailover, { count }),
+    ),
   },
   {
     title: 'a backup failed',
@@ -117,31 +176,42 @@ const incidents: readonly Incident[] = [
       const task = world.tasks.start('px-02', 'vzdump', '', simulator.world.nowMs);
       world.tasks.finish(task, simulator.world.nowMs + 1_000, 'job errors');
     },
-    bar: /backup on px-02 failed · up to \d+ guests not backed up/,
+    bar: inOrder(
+      messagePattern(upkeepAlarmMessages.backupOnNode, { node: 'px-02' }),
+      messagePattern(upkeepAlarmMessages.failed),
+      messagePattern(upkeepAlarmMessages.maxNotBackedUp, { count }),
+    ),
   },
   {
-    title: 'a rule cannot be held',
+    title: 'a rule cannot be satisfied',
     stage: () => undefined,
-    bar: /rule \S+ infeasible · HA places /,
+    bar: inOrder(
+      messagePattern(haAlarmMessages.rule),
+      messagePattern(haAlarmMessages.ruleIgnored),
+      messagePattern(haAlarmMessages.ruleAffectsGuest),
+    ),
   },
   {
-    title: 'two nodes are lost at once',
+    title: 'two nodes go offline at once',
     stage: power('px-03', 'px-04'),
-    bar: /^\$\([a-z-]+\) px-03, px-04 lost \d+ (s|min)[^·]* · \d+ guests down/,
+    bar: leading(nodesOffline('px-03, px-04')),
   },
   {
-    title: 'a node is lost while a connection is broken',
+    title: 'a node is offline while another connection is broken',
     stage: power('px-04'),
     isOtherBroken: true,
-    bar: /^\$\([a-z-]+\) px-04 lost \d+ (s|min)[^·]* · \d+ guests down/,
-    hover: /Frankfurt: key not readable/,
+    bar: leading(nodesOffline('px-04')),
+    hover: inOrder(/Frankfurt: /, messagePattern(failureStateMessages.keyUnavailable)),
   },
   {
     title: 'a recovery is impossible',
     cluster: 'lab',
     stage: power('pve3'),
-    bar: /pve3 lost \d+ (s|min)[^·]* · \d+ guests down/,
-    hover: /cad-licence cannot: group dongle allows only pve3/,
+    bar: nodesOffline('pve3'),
+    hover: messagePattern(recoveryMessages.notRecoverable, {
+      name: 'cad-licence',
+      reason: predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' }),
+    }),
   },
   {
     title: 'a certificate has expired',
@@ -152,11 +222,15 @@ const incidents: readonly Incident[] = [
       for (const node of world.nodes.values())
         node.certificate = (await createNodeCertificate(authority, node.name, [], -0.5)).cert;
     },
-    bar: /certificate of pve\d expired 12 h ago · clients refuse it/,
+    bar: inOrder(
+      messagePattern(upkeepAlarmMessages.certificate, { node: /pve\d/ }),
+      messagePattern(upkeepAlarmMessages.certificateExpired, { age: '12h' }),
+      messagePattern(upkeepAlarmMessages.certificateRejected),
+    ),
   },
 ];
 
-describe('what an operator reads without a click when', () => {
+describe('the status bar reports the incident when', () => {
   for (const {
     title,
     cluster = 'prod',
@@ -174,7 +248,7 @@ describe('what an operator reads without a click when', () => {
       const need = service.collector.watch({ ties: true });
       let seen = shown.look();
       try {
-        while (!isThere && !/quorate/.test(seen.rows)) {
+        while (!isThere && !messagePattern(quorumStateMessages.quorate).test(seen.rows)) {
           await sleep(100);
           seen = shown.look();
         }

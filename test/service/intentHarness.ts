@@ -21,12 +21,12 @@ export type Person = keyof typeof people;
 
 export interface Answer {
   readonly status: number;
-  // Tests look at single fields of many bodies.
+  // Loosely typed, because tests check single fields of many different bodies.
   readonly body: Record<string, never> & Record<string, unknown>;
   readonly text: string;
 }
 
-/** Aggregators with a store over a simulated cluster, all over real sockets. */
+/** Aggregators with a store and a simulated cluster, connected over real sockets. */
 export interface IntentService {
   readonly simulator: Simulator;
   readonly store: ResolvedStore;
@@ -34,32 +34,32 @@ export interface IntentService {
   readonly urls: readonly string[];
   readonly opened: readonly OpenedAggregator[];
   ask(person: Person, method: string, route: string, body?: object, process?: number): Promise<Answer>;
-  /** Commands the simulated cluster. */
+  /** Calls the admin API of the simulated cluster. */
   admin(route: string, body: object, cluster?: string): Promise<void>;
-  /** How many DELETE requests reached the cluster. */
+  /** Returns the number of DELETE requests that reached the cluster. */
   destroys(): number;
   guest(vmid: number): { readonly status: string; readonly tags: readonly string[] } | undefined;
   stop(): Promise<void>;
 }
 
 export interface IntentServiceOptions {
-  /** Default: an SQLite file in a folder of its own. */
+  /** Default: an SQLite file in a temporary folder. */
   readonly store?: ResolvedStore;
   /** How many aggregators share the store. Default 1. */
   readonly processes?: number;
-  /** How far the clock of each of them is ahead of the true time, milliseconds. Default 0. */
+  /** How far each aggregator's clock is ahead. Default 0. */
   readonly aheadMs?: readonly number[];
   readonly logger?: Logger;
   /** Simulated clusters; `admin` and `guest` are for the first. Default: lab. */
   readonly clusters?: readonly ['lab', ...string[]];
-  /** The NetBox that they keep. */
+  /** The NetBox that the aggregators sync to. */
   readonly netbox?: AggregatorConfigInput['netbox'];
   readonly pollIntervalMs?: number;
   /** Default 5,000. */
   readonly callDeadlineMs?: number;
-  /** Pause between looks at a task, milliseconds. Default 10. */
+  /** Interval between polls of a task. Default 10. */
   readonly taskPauseMs?: number;
-  /** How long a task may be out of sight, milliseconds. */
+  /** How long a task may be unreachable. */
   readonly taskPatienceMs?: number;
 }
 
@@ -147,7 +147,7 @@ function clockAhead(byMs: number): Clock {
   return { ...systemClock, now: () => systemClock.now() + byMs };
 }
 
-/** Everything that must be switched on before anything may be changed. */
+/** Enables write access globally and for the given clusters. */
 export async function switchOn(service: IntentService, clusters: readonly string[] = ['lab']): Promise<void> {
   const { status, text } = await service.ask('mira', 'PATCH', '/intent/settings', {
     netbox_to_proxmox_enabled: true,

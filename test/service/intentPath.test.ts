@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { patternSequence } from '../support/patternSequence.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
@@ -45,7 +50,7 @@ const remove = {
 };
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
 
-describe('the intent path over real sockets', () => {
+describe('plans, applies and approvals over real sockets', () => {
   let service: IntentService;
   beforeEach(async () => {
     service = await startIntentService();
@@ -67,7 +72,7 @@ describe('the intent path over real sockets', () => {
   const request = async (id: number): Promise<DeletionRequest> =>
     (await service.ask('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
 
-  it('goes from a plan to a guest that is gone, with two people and a whole journal', async () => {
+  it('creates and deletes a guest with two people and a complete audit log', async () => {
     const dry = await plan(retag, create, clone, remove);
     assert.deepEqual(
       dry.verdicts.map(({ verdict, message }) => [verdict, verdict === 'blocked' ? message : null]),
@@ -137,7 +142,7 @@ describe('the intent path over real sockets', () => {
         ['pending', 'mira'],
         ['approved', 'tom'],
         ['executing', 'tom'],
-        // Proxmox ended it, nobody did.
+        // This step has no actor, because it results from the Proxmox task.
         ['succeeded', null],
       ],
     );
@@ -149,7 +154,7 @@ describe('the intent path over real sockets', () => {
     assert.ok(entries.every(({ result }) => result !== 'open'));
   });
 
-  it('makes disks larger, of a running guest and of a clone', async () => {
+  it('resizes the disks of a running guest and of a clone', async () => {
     const world = service.simulator.world.clusters.get('lab')?.world;
     const running = [...(world?.guests.values() ?? [])].find(
       ({ type, status, template, config }) =>
@@ -168,8 +173,8 @@ describe('the intent path over real sockets', () => {
     assert.deepEqual(
       run.results.map(({ outcome, message }) => [outcome, message]),
       [
-        ['done', `scsi0 has ${size + 8} GiB now.`],
-        ['done', 'Created.'],
+        ['done', applyResultMessages.diskResized({ disk: 'scsi0', size: `${size + 8} GiB` })],
+        ['done', applyResultMessages.created()],
       ],
     );
     assert.match(running.config.get('scsi0') ?? '', new RegExp(`size=${size + 8}G`));
@@ -189,7 +194,7 @@ describe('the intent path over real sockets', () => {
     assert.equal((await service.ask('mira', 'GET', '/intent/runs/run-1')).status, 404);
   });
 
-  it('does a run once, however often it is asked for', async () => {
+  it('executes a repeated run only once', async () => {
     await switchOn(service);
     const answers = await Promise.all(
       Array.from({ length: 5 }, () =>
@@ -209,7 +214,7 @@ describe('the intent path over real sockets', () => {
     assert.equal(other.status, 409);
   });
 
-  it('tells a run while it goes on, and again to whoever comes back', async () => {
+  it('streams the events of a run, and replays them after a reconnect', async () => {
     await switchOn(service);
     await service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
       run_uuid: 'run-1',
@@ -230,7 +235,7 @@ describe('the intent path over real sockets', () => {
     assert.deepEqual(await read(1), all.slice(1));
   });
 
-  it('says so when Proxmox fails halfway, and goes on with the rest', async () => {
+  it('reports a change that fails in Proxmox, and continues with the others', async () => {
     await switchOn(service);
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmcreate', error: 'no space left on device' });
     const run = await apply('run-1', null, create, retag);
@@ -260,7 +265,7 @@ describe('the intent path over real sockets', () => {
     );
   };
 
-  it('finds out what became of a destroy whose reply was lost, and does not send it again', async () => {
+  it('recovers a destroy whose response was lost without sending it again', async () => {
     const id = await fileAndApprove();
     service.simulator.faults.get('lab')?.set({ kind: 'lostReply', path: '/nodes/pve2/qemu/105' });
     const ended = await executed(id);
@@ -269,7 +274,7 @@ describe('the intent path over real sockets', () => {
     assert.equal(service.destroys(), 1);
   });
 
-  it('calls a destroy that Proxmox gave up failed, with what Proxmox said', async () => {
+  it('reports a failed destroy with the error from Proxmox', async () => {
     const id = await fileAndApprove();
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmdestroy', error: 'lvremove: in use' });
     const ended = await executed(id);
@@ -278,7 +283,7 @@ describe('the intent path over real sockets', () => {
     assert.equal(service.destroys(), 1);
   });
 
-  it('leaves a guest alone that was changed after its deletion was approved', async () => {
+  it('does not delete a guest that changed after the approval', async () => {
     const id = await fileAndApprove();
     await apply('run-1', null, {
       op: 'update',
@@ -295,7 +300,7 @@ describe('the intent path over real sockets', () => {
     assert.notEqual(ended.state, 'succeeded');
   });
 
-  it('lets a run be cancelled only by a key with the permissions of its changes', async () => {
+  it('lets a run be canceled only by a key with the permissions of its changes', async () => {
     await switchOn(service);
     await apply('run-1', null, retag);
     const made = await service.ask('mira', 'POST', '/auth/keys', {
@@ -313,7 +318,7 @@ describe('the intent path over real sockets', () => {
       assert.equal((await service.ask(person, 'POST', route)).body.reason, 'run_ended', person);
   });
 
-  it('counts a key that the requester made as the requester', async () => {
+  it('treats a key that the requester issued as the requester', async () => {
     await switchOn(service);
     const made = await service.ask('mira', 'POST', '/auth/keys', {
       actor: 'anna',
@@ -335,7 +340,7 @@ describe('the intent path over real sockets', () => {
     assert.deepEqual([reply.status, body.reason], [403, 'key_made_by_requester']);
   });
 
-  it('does not let a second person approve a guest that is no longer what was asked for', async () => {
+  it('blocks the approval of a guest that changed after the request', async () => {
     await switchOn(service);
     const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
       ...target,
@@ -356,14 +361,17 @@ describe('the intent path over real sockets', () => {
     assert.notEqual(service.guest(105), undefined);
   });
 
-  it('keeps a template that linked clones need, also where the token may not see them', async () => {
+  it('keeps a template with linked clones, even when the token cannot see them', async () => {
     await switchOn(service);
     const linked = { ...clone, payload: { ...clone.payload, full_clone: false } };
     assert.equal((await apply('linked', null, linked)).overall, 'succeeded');
     const template = { vmid: 900, node: 'pve1', kind: 'qemu' };
     const [verdict] = (await plan({ op: 'delete', kind: 'qemu', payload: { vmid: 900 } })).verdicts;
     assert.equal(verdict?.reason, 'template_in_use');
-    assert.match(verdict.message ?? '', /linked clones, whose disks build on its own: 161\./);
+    assert.match(
+      verdict.message ?? '',
+      messagePattern(changeServiceMessages.templateHasClones, { clones: 161 }),
+    );
     const wish = { ...template, cluster: 'lab' };
     const refused = await service.ask('mira', 'POST', '/intent/deletion-requests', wish);
     assert.deepEqual([refused.status, refused.body.reason], [409, 'template_in_use']);
@@ -384,10 +392,13 @@ describe('the intent path over real sockets', () => {
       ({ body: now }) => now.state !== 'executing',
     );
     assert.equal(body.state, 'approved');
-    assert.match(String(body.error), /still in use by linked clone.*nothing was destroyed/);
+    assert.match(
+      String(body.error),
+      patternSequence(/still in use by linked clone/, messagePattern(approvedActionMessages.notDeleted)),
+    );
   });
 
-  it('takes the mark off a guest whose deletion is rejected', async () => {
+  it('removes the tag from a guest whose deletion is rejected', async () => {
     await switchOn(service);
     const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
       ...target,

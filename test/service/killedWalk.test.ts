@@ -13,19 +13,19 @@ import { bundleAggregator, type KillableAggregator, startKillable } from '../sup
 import { configFor } from './harness.ts';
 import { type Person, people } from './intentHarness.ts';
 
-/** Kills during each action; more by hand: `PROXBOX_TEST_KILLS=60 npm test -- service test/service/killedWalk.test.ts`. */
+/** Kills per action. For more: `PROXBOX_TEST_KILLS=60 npm test -- service test/service/killedWalk.test.ts`. */
 const kills = Number(process.env.PROXBOX_TEST_KILLS ?? 3);
 const random = createRandom(Number(process.env.PROXBOX_TEST_SEED ?? 1));
 
-/** How many times faster the killed server's time goes by. */
+/** Speed factor of the killed aggregator's clock. */
 const factor = 20;
 
-describe('two people and a server that is killed between them', () => {
+describe('approval requests on an aggregator that is killed repeatedly', () => {
   const beganMs = Date.now();
   let simulator: Simulator;
   let folder: string;
   let server: KillableAggregator | null = null;
-  /** How long the last walk took that nobody killed, milliseconds; the next is killed within that time. */
+  /** Duration of the last uninterrupted workflow. The next kill happens within that time. */
   let walkMs = 500;
 
   before(async () => {
@@ -54,7 +54,10 @@ describe('two people and a server that is killed between them', () => {
     return started.url;
   };
 
-  /** Asks the server, which is started again when it was killed; `null` when it is killed meanwhile. */
+  /**
+   * Sends a request, restarting the aggregator first if it was killed. Returns `null` if it is killed during the
+   * request.
+   */
   const ask = async (person: Person, method: string, route: string, body?: object) => {
     const url = server?.url ?? (await start());
     try {
@@ -80,7 +83,7 @@ describe('two people and a server that is killed between them', () => {
     readonly isDone: () => boolean;
   }
 
-  /** Both people do what is next for the guest until the request has ended well; answers how often it was asked for. */
+  /** Requests, approves and executes until the request succeeds, and returns how often it had to be created. */
   const walk = async ({ target, wish, isDone }: Walk, killAfterMs: number, isAfterApproval: boolean) => {
     let hasApproval = false;
     let askedAgain = 0;
@@ -139,7 +142,7 @@ describe('two people and a server that is killed between them', () => {
     assert.equal(askedAgain, 0);
   };
 
-  it('turns writes on', async () => {
+  it('enables write access', async () => {
     const settings = {
       netbox_to_proxmox_enabled: true,
       netbox_to_proxmox_typed_confirmation: writesPhrase,
@@ -149,7 +152,7 @@ describe('two people and a server that is killed between them', () => {
     assert.equal(reply?.status, 200, reply?.text);
   });
 
-  it('destroys each guest once, and asks for none again that was approved', () =>
+  it('destroys each guest once, and never needs a new request after an approval', () =>
     story(async (round) => {
       const guest = { vmid: 7_000 + round, node: 'pve2', kind: 'qemu' };
       const run = {
@@ -165,7 +168,7 @@ describe('two people and a server that is killed between them', () => {
       };
     }));
 
-  it('rolls a guest back, and asks for nothing again that was approved', () =>
+  it('rolls a guest back, and never needs a new request after an approval', () =>
     story(async () => {
       const target = {
         vmid: 103,

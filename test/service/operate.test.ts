@@ -1,15 +1,22 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { guestStepMessages } from '../../src/aggregator/changes/operations/guestStepMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
 import type { DrainPlan } from '../../src/contract/operate/drain.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import type { OptionChoices } from '../../src/contract/operate/optionChoices.ts';
 import type { DispatchedVerb } from '../../src/contract/operate/publishedVerbs.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
 
-describe('operating guests of a simulated cluster', () => {
+describe('guest and node operations on a simulated cluster', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService();
@@ -29,7 +36,7 @@ describe('operating guests of a simulated cluster', () => {
   };
   const begin = (steps: readonly object[], runUuid: string = randomUUID(), rest: object = {}) =>
     service.ask('mira', 'POST', '/operate', { run_uuid: runUuid, cluster: 'lab', steps, ...rest });
-  /** Begins a run and waits for its end. */
+  /** Starts a run and waits for it to finish. */
   const runOf = async (steps: readonly object[], rest: object = {}): Promise<IntentRun> => {
     const begun = await begin(steps, randomUUID(), rest);
     assert.equal(begun.status, 202, begun.text);
@@ -39,19 +46,19 @@ describe('operating guests of a simulated cluster', () => {
       ({ state }) => state === 'done',
     );
   };
-  /** Does one thing to one guest. */
+  /** Runs one operation on one guest. */
   const operate = async (verb: string, vmid: number, rest: object = {}): Promise<RunItem> => {
     const [item] = (await runOf([{ verb, vmid, ...rest }])).results;
     assert.ok(item);
     return item;
   };
-  /** What an option of a verb can be for a guest: "migrate/target". */
+  /** Lists the choices of an option such as "migrate/target" for a guest. */
   const choicesFor = async (vmid: number, option: string): Promise<OptionChoices['choices']> => {
     const asked = await service.ask('mira', 'GET', `/operate/clusters/lab/guests/${vmid}/choices/${option}`);
     assert.equal(asked.status, 200, asked.text);
     return (asked.body as unknown as OptionChoices).choices;
   };
-  /** A running guest that HA leaves alone. */
+  /** Returns a running guest that HA does not manage. */
   const plainGuest = () => {
     const { guests, store } = cluster();
     const found = [...guests.values()].find(
@@ -65,37 +72,40 @@ describe('operating guests of a simulated cluster', () => {
   it('shuts a guest down, and starts it again', async () => {
     const guest = plainGuest();
     const down = await operate('shutdown', guest.vmid, { name: guest.name });
-    assert.deepEqual([down.status, down.outcome, down.message], ['succeeded', 'done', 'Shut down.']);
+    assert.deepEqual(
+      [down.status, down.outcome, down.message],
+      ['succeeded', 'done', guestOperationMessages.shutDown()],
+    );
     assert.equal(world(guest.vmid).status, 'stopped');
     assert.match(down.proxmox_upid ?? '', /:(qm|vz)shutdown:/);
     const up = await operate('start', guest.vmid);
-    assert.deepEqual([up.status, up.message], ['succeeded', 'Started.']);
+    assert.deepEqual([up.status, up.message], ['succeeded', guestOperationMessages.started()]);
     assert.equal(world(guest.vmid).status, 'running');
   });
 
-  it('does nothing to a guest that is so already, or that has another name by now', async () => {
+  it('skips a guest in the desired state, and rejects one that was renamed', async () => {
     const guest = plainGuest();
     const again = await operate('start', guest.vmid);
     assert.deepEqual(
       [again.status, again.message, again.proxmox_upid],
-      ['skipped', 'Already running.', null],
+      ['skipped', operationStepMessages.alreadyInState({ state: 'running' }), null],
     );
     const other = await operate('stop', guest.vmid, { name: 'somebody-else' });
     assert.deepEqual([other.status, other.reason], ['failed', 'guest_renamed']);
     assert.equal(world(guest.vmid).status, 'running');
   });
 
-  it('waits until HA has done what it noted', async () => {
+  it('waits until HA has carried out the request', async () => {
     const down = await operate('shutdown', 103);
-    assert.deepEqual([down.status, down.message], ['succeeded', 'Shut down.']);
+    assert.deepEqual([down.status, down.message], ['succeeded', guestOperationMessages.shutDown()]);
     assert.match(down.proxmox_upid ?? '', /:hastop:/);
     assert.equal(world(103).status, 'stopped');
     const up = await operate('start', 103);
-    assert.deepEqual([up.status, up.message], ['succeeded', 'Started.']);
+    assert.deepEqual([up.status, up.message], ['succeeded', guestOperationMessages.started()]);
     assert.equal(world(103).status, 'running');
   });
 
-  it('moves a running guest to a node that can take it, and says what stands against others', async () => {
+  it('migrates a running guest, and lists the blockers of other nodes', async () => {
     const guest = plainGuest();
     const from = cluster().store.guestNodes.get(guest.vmid);
     const targets = await choicesFor(guest.vmid, 'migrate/target');
@@ -105,11 +115,17 @@ describe('operating guests of a simulated cluster', () => {
     );
     const [to] = targets.filter(({ obstacle }) => obstacle === null);
     assert.ok(to);
-    assert.match(to.detail ?? '', /of memory free afterwards/);
+    assert.match(to.detail ?? '', messagePattern(migrationCheckMessages.memoryFree));
     const here = await operate('migrate', guest.vmid, { options: { target: from } });
-    assert.deepEqual([here.status, here.message], ['skipped', `Already on ${from}.`]);
+    assert.deepEqual(
+      [here.status, here.message],
+      ['skipped', guestOperationMessages.alreadyOnNode({ target: String(from) })],
+    );
     const moved = await operate('migrate', guest.vmid, { options: { target: to.value } });
-    assert.deepEqual([moved.status, moved.message], ['succeeded', `Moved to ${to.value}.`]);
+    assert.deepEqual(
+      [moved.status, moved.message],
+      ['succeeded', guestOperationMessages.migrated({ target: to.value })],
+    );
     assert.equal(cluster().store.guestNodes.get(guest.vmid), to.value);
     assert.equal(world(guest.vmid).status, 'running');
     const nowhere = await operate('migrate', guest.vmid, { options: { target: 'pve9' } });
@@ -119,19 +135,31 @@ describe('operating guests of a simulated cluster', () => {
   it('takes a snapshot, refuses its name a second time, and deletes it', async () => {
     const options = { name: 'before-change' };
     const taken = await operate('snapshot', 103, { options });
-    assert.deepEqual([taken.status, taken.message], ['succeeded', 'Snapshot before-change taken.']);
+    assert.deepEqual(
+      [taken.status, taken.message],
+      ['succeeded', guestOperationMessages.snapshotTaken({ name: 'before-change' })],
+    );
     const again = await operate('snapshot', 103, { options });
     assert.deepEqual([again.status, again.reason], ['failed', 'snapshot_exists']);
     const [listed] = await choicesFor(103, 'delete_snapshot/name');
     assert.equal(listed?.value, 'before-change');
-    assert.match(listed.detail ?? '', /^\d+ s ago$/);
+    assert.match(
+      listed.detail ?? '',
+      new RegExp(`^${messagePattern(guestStepMessages.snapshotAge, { age: /\d+s/ }).source}$`),
+    );
     const gone = await operate('delete_snapshot', 103, { options });
-    assert.deepEqual([gone.status, gone.message], ['succeeded', 'Snapshot before-change deleted.']);
+    assert.deepEqual(
+      [gone.status, gone.message],
+      ['succeeded', guestOperationMessages.snapshotDeleted({ name: 'before-change' })],
+    );
     const twice = await operate('delete_snapshot', 103, { options });
-    assert.deepEqual([twice.status, twice.message], ['skipped', 'There is no snapshot before-change.']);
+    assert.deepEqual(
+      [twice.status, twice.message],
+      ['skipped', guestOperationMessages.snapshotAbsent({ name: 'before-change' })],
+    );
   });
 
-  it('reverts what waits for the next start, and only that', async () => {
+  it('reverts only the selected pending changes', async () => {
     const { vmid, config, pending } = plainGuest();
     const [memory, cores] = [config.get('memory'), config.get('cores')];
     pending.set('memory', '9999');
@@ -145,27 +173,36 @@ describe('operating guests of a simulated cluster', () => {
     ]);
     const options = { settings: ['memory'] };
     const waiting = await choicesFor(vmid, 'revert/settings');
-    assert.equal(waiting.find(({ value }) => value === 'memory')?.detail, `stays ${memory}, not 9999`);
+    assert.equal(
+      waiting.find(({ value }) => value === 'memory')?.detail,
+      guestStepMessages.revertChange({ current: String(memory), pending: 9999 }),
+    );
     const reverted = await operate('revert', vmid, { options });
     assert.deepEqual(
       [reverted.status, reverted.message],
-      ['succeeded', 'Reverted memory: the next start changes nothing about it.'],
+      ['succeeded', guestOperationMessages.reverted({ settings: 'memory' })],
     );
     assert.deepEqual([...pending], [['cores', '7']]);
     assert.equal(config.get('memory'), memory);
     const twice = await operate('revert', vmid, { options });
-    assert.deepEqual([twice.status, twice.message], ['skipped', 'memory: nothing waits for the next start.']);
+    assert.deepEqual(
+      [twice.status, twice.message],
+      ['skipped', guestOperationMessages.nothingPending({ settings: 'memory' })],
+    );
     pending.clear();
   });
 
-  it('backs a guest up to a storage that takes backups', async () => {
+  it('backs up a guest to a backup storage', async () => {
     const [storage] = await choicesFor(103, 'backup/storage');
     assert.match(storage?.detail ?? '', /free$/);
     const done = await operate('backup', 103, { options: { storage: storage?.value } });
-    assert.deepEqual([done.status, done.message], ['succeeded', `Backed up to ${storage?.value}.`]);
+    assert.deepEqual(
+      [done.status, done.message],
+      ['succeeded', guestOperationMessages.backedUp({ storage: String(storage?.value) })],
+    );
   });
 
-  it('moves a disk to another storage, and says before what keeps it where it is', async () => {
+  it('moves a disk to another storage, and lists its blockers beforehand', async () => {
     const vmid = 7_001;
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     putGuest(cluster(), { vmid, node: 'pve1', storage: 'local-zfs', snapshots });
@@ -173,17 +210,26 @@ describe('operating guests of a simulated cluster', () => {
     const held = await choicesFor(vmid, 'move_disk/disk');
     assert.deepEqual(
       held.map(({ value, detail, obstacle }) => [value, detail, obstacle]),
-      [['scsi0', '1 GiB on local-zfs', 'is used by snapshot then: delete that first']],
+      [
+        [
+          'scsi0',
+          guestStepMessages.diskOnStorage({ size: '1 GiB', storage: 'local-zfs' }),
+          guestStepMessages.diskChoiceInSnapshot({ snapshot: 'then' }),
+        ],
+      ],
     );
     const options = { ...disk, storage: 'nas' };
     const refused = await operate('move_disk', vmid, { options });
     assert.deepEqual([refused.status, refused.reason], ['failed', 'disk_in_snapshot']);
     await operate('delete_snapshot', vmid, { options: { name: 'then' } });
     const targets = await choicesFor(vmid, 'move_disk/storage?disk=scsi0');
-    assert.equal(targets.at(-1)?.obstacle, 'has it already');
+    assert.equal(targets.at(-1)?.obstacle, guestStepMessages.storageChoiceCurrent());
     assert.equal(targets.find(({ value }) => value === 'nas')?.obstacle, null);
     const moved = await operate('move_disk', vmid, { options });
-    assert.deepEqual([moved.status, moved.message], ['succeeded', 'Disk scsi0 moved to nas.']);
+    assert.deepEqual(
+      [moved.status, moved.message],
+      ['succeeded', guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })],
+    );
     assert.deepEqual(
       cluster()
         .volumes.ofGuest(vmid)
@@ -191,7 +237,10 @@ describe('operating guests of a simulated cluster', () => {
       ['nas'],
     );
     const again = await operate('move_disk', vmid, { options });
-    assert.deepEqual([again.status, again.message], ['skipped', 'Disk scsi0 is on nas already.']);
+    assert.deepEqual(
+      [again.status, again.message],
+      ['skipped', guestOperationMessages.diskAlreadyOnStorage({ disk: 'scsi0', storage: 'nas' })],
+    );
     for (const [reason, wrong] of [
       ['disk_unknown', { disk: 'scsi9', storage: 'nas' }],
       ['storage_not_allowed', { ...disk, storage: 'tape' }],
@@ -199,7 +248,7 @@ describe('operating guests of a simulated cluster', () => {
       assert.equal((await operate('move_disk', vmid, { options: wrong })).reason, reason);
   });
 
-  it('moves no disk of a container that runs', async () => {
+  it('does not move a volume of a running container', async () => {
     const vmid = 7_002;
     putGuest(cluster(), { vmid, node: 'pve1', type: 'lxc', storage: 'local-zfs' });
     const options = { disk: 'rootfs', storage: 'nas' };
@@ -208,12 +257,12 @@ describe('operating guests of a simulated cluster', () => {
       [held.reason, held.message],
       [
         'guest_running',
-        'Container 7002 is running, and its volumes move only while it is off. Shut it down first. Nothing was done.',
+        `${guestStepMessages.containerNotStopped({ vmid: 7002, status: 'running' })} ${changeServiceMessages.nothingChanged()}`,
       ],
     );
   });
 
-  it('drains a node: what can move moves, two at a time, and nothing that could is shut down', async () => {
+  it('drains a node by migrating all movable guests, two at a time', async () => {
     const node = cluster().store.guestNodes.get(103) ?? '';
     const asked = await service.ask('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
     assert.equal(asked.status, 200, asked.text);
@@ -241,25 +290,41 @@ describe('operating guests of a simulated cluster', () => {
 
   it('shuts a node down and wakes it', async () => {
     const down = await runOf([{ verb: 'shut_down_node', node: 'pve3' }]);
-    assert.deepEqual([down.results[0]?.status, down.results[0]?.message], ['succeeded', 'Shut down.']);
+    assert.deepEqual(
+      [down.results[0]?.status, down.results[0]?.message],
+      ['succeeded', operationStepMessages.nodeShutDown()],
+    );
     const deaf = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
     assert.match(
       deaf.results[0]?.message ?? '',
-      /No wake on LAN MAC address defined for 'pve3'\. Enter it in Proxmox among .*\. Nothing was done/,
+      patternSequence(
+        /No wake on LAN MAC address defined for 'pve3'/,
+        messagePattern(operationStepMessages.hintWakeOnLan),
+        messagePattern(changeServiceMessages.nothingChanged),
+      ),
     );
     const found = cluster().nodes.get('pve3');
     assert.ok(found);
     Object.assign(found, { wakeAddress: '02:00:00:00:00:03' });
     const up = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
-    assert.deepEqual([up.results[0]?.status, up.results[0]?.message], ['succeeded', 'Awake.']);
+    assert.deepEqual(
+      [up.results[0]?.status, up.results[0]?.message],
+      ['succeeded', operationStepMessages.nodeWoken()],
+    );
     const nowhere = await runOf([{ verb: 'reboot_node', node: 'pve9' }]);
-    assert.equal(nowhere.results[0]?.message, 'lab has no node pve9 any more. Nothing was done.');
+    assert.equal(
+      nowhere.results[0]?.message,
+      `${operationStepMessages.subjectGone({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.nothingChanged()}`,
+    );
   });
 
-  it('clones a guest under the next free number', async () => {
+  it('clones a guest to the next free VMID', async () => {
     const before = new Set(cluster().guests.keys());
     const done = await operate('clone', 150, { options: { name: 'scratch-copy' } });
-    assert.deepEqual([done.status, done.message], ['succeeded', 'Cloned as scratch-copy.']);
+    assert.deepEqual(
+      [done.status, done.message],
+      ['succeeded', guestOperationMessages.cloned({ name: 'scratch-copy' })],
+    );
     const made = [...cluster().guests.values()].filter(({ vmid }) => !before.has(vmid));
     assert.deepEqual(
       made.map(({ name }) => name),
@@ -269,7 +334,7 @@ describe('operating guests of a simulated cluster', () => {
     assert.deepEqual([linked.status, linked.reason], ['failed', 'guest_is_no_template']);
   });
 
-  it('answers verbs in the published form, once for each Idempotency-Key', async () => {
+  it('serves the proxbox-api operation routes, once per Idempotency-Key', async () => {
     const { vmid, type } = plainGuest();
     const url = `/proxmox/${type}/${vmid}`;
     const ask = (verb: string, body: object = {}, key: string = randomUUID()) =>
@@ -299,7 +364,7 @@ describe('operating guests of a simulated cluster', () => {
       const answer = await ask('snapshot', {}, 'second click');
       assert.equal(answer.status, 200);
       taken.push(((await answer.json()) as DispatchedVerb).proxmox_task_upid);
-      // The name that is given by itself changes with every second.
+      // The default snapshot name changes every second.
       await eventually(
         async () => {
           await service.ask('mira', 'GET', '/health');
@@ -313,7 +378,7 @@ describe('operating guests of a simulated cluster', () => {
     assert.equal(nowhere.status, 400);
     const { reason, preflight } = (await nowhere.json()) as { reason: string; preflight: object };
     assert.equal(reason, 'target_not_allowed');
-    // Containers and virtual machines write it differently.
+    // Containers and VMs use different spellings.
     assert.match(Object.keys(preflight).join(' '), /local_disks|allowed.nodes/);
     await service.ask('mira', 'PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
     const closed = await ask('start');
@@ -324,7 +389,7 @@ describe('operating guests of a simulated cluster', () => {
     );
   });
 
-  it('is one run however often it is asked for', async () => {
+  it('executes a repeated run only once', async () => {
     const guest = plainGuest();
     const steps = [{ verb: 'reboot', vmid: guest.vmid }];
     const answers = await Promise.all([begin(steps, 'twice'), begin(steps, 'twice')]);
@@ -336,7 +401,7 @@ describe('operating guests of a simulated cluster', () => {
     assert.equal(other.status, 409);
   });
 
-  it('needs its permission and open writes, and says what is wrong with a request', async () => {
+  it('requires its permission, write access and a valid request', async () => {
     const wrong = await begin([{ verb: 'explode', vmid: 103 }]);
     assert.equal(wrong.status, 422, wrong.text);
     const gone = await operate('start', 99_999);

@@ -1,11 +1,25 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { preconditionMessages } from '../../src/contract/operate/preconditionMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
 import { type IntentService, type Person, startIntentService, switchOn } from './intentHarness.ts';
 
-describe('operating guests when something is in the way', () => {
+const anyOf = (...patterns: RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join('|'), 's');
+const runningOnPve1 = anyOf(
+  messagePattern(operationStepMessages.guestStatus, { state: 'running', node: 'pve1' }),
+  messagePattern(operationStepMessages.lockedGuestStatus, { state: 'running', node: 'pve1' }),
+);
+
+describe('guest operations under adverse conditions', () => {
   let service: IntentService;
   beforeEach(async () => {
     service = await startIntentService();
@@ -39,7 +53,7 @@ describe('operating guests when something is in the way', () => {
     return item;
   };
 
-  it('does nothing to a guest that was locked between menu and click, and says by what', async () => {
+  it('rejects a guest that was just locked, and names the lock', async () => {
     const guest = cluster().guests.get(251);
     assert.ok(guest);
     guest.lock = 'backup';
@@ -49,38 +63,40 @@ describe('operating guests when something is in the way', () => {
       [
         'failed',
         'guest_locked',
-        'Guest 251 is locked (backup). Wait until that has ended, or unlock it in Proxmox. Nothing was done.',
+        `${preconditionMessages.guestLocked({ guest: preconditionMessages.guest({ vmid: 251 }), lock: 'backup' })} ${changeServiceMessages.nothingChanged()}`,
       ],
     );
     assert.equal(service.guest(251)?.status, 'running');
   });
 
-  it('moves nothing to a node that is off', async () => {
+  it('does not migrate to an offline node', async () => {
     await service.admin('/nodes/pve2/power', { on: false });
     await eventually(
       async () => only({ verb: 'migrate', vmid: 251, options: { target: 'pve2' } }),
-      ({ message }) => message === 'Node pve2 is offline. Nothing was done.',
+      ({ message }) =>
+        message ===
+        `${migrationCheckMessages.targetBlocked({ node: 'pve2', blocker: migrationCheckMessages.targetOffline() })} ${changeServiceMessages.nothingChanged()}`,
     );
     assert.equal(service.guest(251)?.status, 'running');
   });
 
-  it('leaves a guest running where it is when the target is full, and says so', async () => {
+  it('leaves a guest running on its source when the target is full', async () => {
     const { vmid } = putGuest(cluster(), { vmid: 4_000, node: 'pve1', storage: 'local-zfs' });
     await service.admin('/storages/local-zfs/room', { node: 'pve2', freeBytes: 0 });
     const item = await only({ verb: 'migrate', vmid, options: { target: 'pve2' } });
     assert.deepEqual([item.status, item.outcome], ['failed', 'refused']);
-    assert.match(item.message ?? '', /No space left on device.*It is running on pve1/);
+    assert.match(item.message ?? '', patternSequence(/No space left on device/, runningOnPve1));
     assert.equal(cluster().guests.get(vmid)?.status, 'running');
   });
 
-  it('finds a guest that was moved between menu and click', async () => {
+  it('finds a guest that was just migrated', async () => {
     await service.admin('/guests/251/migrate', { target: 'pve2' });
     await until(() => cluster().store.guestNodes.get(251) === 'pve2');
     const item = await only({ verb: 'shutdown', vmid: 251, name: 'netbox' });
-    assert.deepEqual([item.message, item.node], ['Shut down.', 'pve2']);
+    assert.deepEqual([item.message, item.node], [guestOperationMessages.shutDown(), 'pve2']);
   });
 
-  it('names what became of every guest when quorum is lost in the middle of a drain', async () => {
+  it('reports the result for every guest when quorum is lost during a drain', async () => {
     const vmids = [4_000, 4_001, 4_002];
     for (const vmid of vmids) putGuest(cluster(), { vmid, node: 'pve1' });
     await service.admin('/tasks/fault', { kind: 'slow', type: 'qmigrate', vmid: 4_001, factor: 20 });
@@ -90,19 +106,29 @@ describe('operating guests when something is in the way', () => {
     for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
     const run = await endOf(uuid);
     const [moved, caught, left] = run.results;
-    assert.equal(moved?.message, 'Moved to pve2.');
+    assert.equal(moved?.message, guestOperationMessages.migrated({ target: 'pve2' }));
     assert.notEqual(caught?.status, 'succeeded');
-    assert.match(caught?.message ?? '', /It is .* on pve1|is not known/);
+    assert.match(
+      caught?.message ?? '',
+      anyOf(
+        messagePattern(operationStepMessages.guestStatus, { node: 'pve1' }),
+        messagePattern(operationStepMessages.lockedGuestStatus, { node: 'pve1' }),
+        messagePattern(operationStepMessages.resultUnknown),
+      ),
+    );
     assert.equal(left?.status, 'failed');
-    assert.match(left?.message ?? '', /Nothing was done\.|It is running on pve1/);
+    assert.match(
+      left?.message ?? '',
+      anyOf(messagePattern(changeServiceMessages.nothingChanged), runningOnPve1),
+    );
     for (const vmid of [4_001, 4_002]) assert.equal(cluster().store.guestNodes.get(vmid), 'pve1');
-    // Without quorum pve1 resets itself. It starts its guests again, but none that is locked.
+    // Without quorum, pve1 self-fences. It then restarts its guests, except locked ones.
     const { guests } = cluster();
     await until(() => guests.get(4_001)?.status === 'stopped' && guests.get(4_002)?.status === 'running');
     assert.equal(guests.get(4_001)?.lock, 'migrate');
   });
 
-  it('goes on showing a task that never ends, begins nothing behind it once called off, and has a way out', async () => {
+  it('keeps showing a hanging task, cancels the steps after it, and lets a stop end it', async () => {
     await service.admin('/tasks/fault', { kind: 'slow', type: 'vzshutdown', vmid: 251, factor: 10_000 });
     const { uuid, results } = await begin([
       { verb: 'shutdown', vmid: 251 },
@@ -110,7 +136,7 @@ describe('operating guests when something is in the way', () => {
     ]);
     await eventually(results, ([first]) => first?.status === 'running' && first.proxmox_upid !== null);
     assert.equal((await service.ask('mira', 'POST', `/intent/runs/${uuid}/cancel`)).status, 200);
-    assert.deepEqual((await only({ verb: 'stop', vmid: 251 })).message, 'Stopped.');
+    assert.deepEqual((await only({ verb: 'stop', vmid: 251 })).message, guestOperationMessages.stopped());
     const run = await endOf(uuid);
     const [first, second] = run.results;
     // The stop ends the task first, and the guest a moment later.
@@ -119,7 +145,7 @@ describe('operating guests when something is in the way', () => {
     assert.equal(service.guest(250)?.status, 'running');
   });
 
-  it('names the one guest of many for which the token lacks a right', async () => {
+  it('identifies the one guest of many for which the token lacks a privilege', async () => {
     const error = 'Permission check failed (/vms/251, VM.PowerMgmt)';
     await service.admin('/tasks/fault', { kind: 'refuse', status: 403, vmid: 251, error });
     const run = await runOf([
@@ -127,12 +153,18 @@ describe('operating guests when something is in the way', () => {
       { verb: 'shutdown', vmid: 250 },
     ]);
     const [refused, done] = run.results;
-    assert.match(refused?.message ?? '', /VM\.PowerMgmt.*Nothing was done\./);
-    assert.deepEqual([refused?.status, done?.message, run.overall], ['failed', 'Shut down.', 'partial']);
+    assert.match(
+      refused?.message ?? '',
+      patternSequence(/VM\.PowerMgmt/, messagePattern(changeServiceMessages.nothingChanged)),
+    );
+    assert.deepEqual(
+      [refused?.status, done?.message, run.overall],
+      ['failed', guestOperationMessages.shutDown(), 'partial'],
+    );
     assert.equal(service.guest(251)?.status, 'running');
   });
 
-  it('reports a task that fails with the reason of Proxmox and the guest as it is', async () => {
+  it('reports a failed task with the Proxmox error and the state of the guest', async () => {
     await service.admin('/tasks/fault', {
       kind: 'fail',
       type: 'vzshutdown',
@@ -141,10 +173,16 @@ describe('operating guests when something is in the way', () => {
     });
     const item = await only({ verb: 'shutdown', vmid: 251 });
     assert.deepEqual([item.status, item.outcome], ['failed', 'refused']);
-    assert.match(item.message ?? '', /no reaction\. It is running on pve1\./);
+    assert.match(
+      item.message ?? '',
+      patternSequence(
+        /no reaction/,
+        messagePattern(operationStepMessages.guestStatus, { state: 'running', node: 'pve1' }),
+      ),
+    );
   });
 
-  it('lets two people press at once, with one end that is true for both', async () => {
+  it('gives two concurrent users a correct result', async () => {
     const items = await Promise.all([
       only({ verb: 'stop', vmid: 251 }, 'mira'),
       only({ verb: 'stop', vmid: 251 }, 'tom'),
@@ -154,7 +192,7 @@ describe('operating guests when something is in the way', () => {
       assert.ok(['succeeded', 'skipped'].includes(status), message ?? '');
   });
 
-  it('does what it can of several steps, and names the rest', async () => {
+  it('runs the possible steps, and reports the others', async () => {
     const run = await runOf([
       { verb: 'shutdown', vmid: 251 },
       { verb: 'start', vmid: 99_999 },

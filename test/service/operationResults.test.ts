@@ -136,7 +136,7 @@ describe('the result of an operation', () => {
     assert.match(item.message ?? '', /missing\.iso/);
   });
 
-  it('is cancelled, not failed, for a migration that the user cancelled', async () => {
+  it('is canceled, not failed, for a migration that the user canceled', async () => {
     const { vmid } = guest();
     await admin('/tasks/fault', { kind: 'slow', type: 'qmigrate', vmid, factor: 10_000 });
     const run = await begin([{ verb: 'migrate', vmid, options: { target: 'px-02' } }]);
@@ -175,7 +175,7 @@ describe('the result of an operation', () => {
     );
   });
 
-  describe('is a refusal, with nothing sent,', () => {
+  describe('is a rejection, with nothing sent,', () => {
     it('for a clone of a running container', async () => {
       const step = { verb: 'clone', vmid: guest({ type: 'lxc' }).vmid, options: { name: 'copy' } };
       assert.equal(await refusalOf(step), 'guest_running');
@@ -214,7 +214,7 @@ describe('the result of an operation', () => {
       await only({ verb: 'arm_ha' });
     });
 
-    it('for what the token has no privilege for', async () => {
+    it('for an operation that the token lacks a privilege for', async () => {
       const { vmid } = guest();
       const [id, secret] = (service.simulator.clusters[1]?.token ?? '').split('=');
       const privileges = ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'VM.Backup'];

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as wait } from 'node:timers/promises';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { maxStartDelayMs } from '../../src/aggregator/changes/tasks/taskJob.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
@@ -24,21 +26,21 @@ import {
   worldOf,
 } from './sentToProxmox.ts';
 
-/** How often an aggregator is killed; more by hand: `PROXBOX_RANDOM_KILLS=500 npm test -- service test/service/randomKills.test.ts`. */
+/** Number of kills. For more: `PROXBOX_RANDOM_KILLS=500 npm test -- service test/service/randomKills.test.ts`. */
 const kills = Number(process.env.PROXBOX_RANDOM_KILLS ?? 6);
-/** The first seed, for the next portion or to see one kill again. */
+/** The first seed. Set it to continue a series or to reproduce one kill. */
 const firstSeed = Number(process.env.PROXBOX_RANDOM_KILLS_FROM ?? 1);
 
-/** How many requests to Proxmox pass at most before the kill. */
+/** Maximum number of requests to Proxmox before the kill. */
 const mostRequests = 60;
 
 /** Guests that a drain moves or shuts down, two at a time. */
 const drained = [
-  ...['moving a running machine', 'moving a running machine', 'moving a running container'],
-  ...['moving a running machine', 'shutting a machine down', 'shutting a container down'],
+  ...['moving a running VM', 'moving a running VM', 'moving a running container'],
+  ...['moving a running VM', 'shutting a VM down', 'shutting a container down'],
 ];
 
-/** One step of a scene, and how to tell what became of it. */
+/** One step of a scenario, and how to check its actual effect. */
 interface Part {
   readonly vmid: number;
   truth(): Truth;
@@ -49,11 +51,11 @@ interface Scene {
   readonly name: string;
   readonly order: Order;
   readonly parts: readonly Part[];
-  /** How many tasks of one type a guest may get. */
+  /** Maximum number of tasks of one type per guest. */
   readonly maxTasks: number;
 }
 
-describe('an aggregator that is killed at any moment and started again', () => {
+describe('an aggregator that is killed at random moments and restarted', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-kills-'));
   const storeFile = path.join(folder, 'store.db');
   let simulator: Simulator;
@@ -61,7 +63,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
   let url = '';
   let startedMs = 0;
 
-  /** Starts the real aggregator on the store that the one before left behind. */
+  /** Starts the real aggregator on the store of the previous one. */
   const start = async (): Promise<void> => {
     startedMs = Date.now();
     ({ child, url } = await startKillable(folder));
@@ -95,7 +97,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** Kills the aggregator once so many more requests of it have come to Proxmox, or so many that change something, and a moment later. */
+  /** Kills the aggregator shortly after Proxmox has received this many more requests or writes. */
   const killAfter = (requests: number, what: 'requests' | 'writes', delayMs: number): Promise<void> => {
     const log = simulator.requests.get('lab');
     assert.ok(log);
@@ -128,12 +130,12 @@ describe('an aggregator that is killed at any moment and started again', () => {
     return found !== undefined;
   };
 
-  /** As if the time had passed after which others take up what a dead process left. */
+  /** Expires all leases, so that the next process takes over immediately. */
   const endLeases = (): void => {
     const store = new DatabaseSync(storeFile);
     store.exec("UPDATE intent_runs SET lease_expires_at_ms = 1 WHERE state <> 'done'");
     store.exec("UPDATE deletion_requests SET lease_expires_at_ms = 1 WHERE state = 'executing'");
-    // The same for the time in which Proxmox may still start the task of a call, after which a bulk run sends it again.
+    // Also skip the time in which Proxmox may still start a call's task. After it, a bulk run sends the call again.
     store.exec(`UPDATE intent_run_items
       SET sent_json = json_set(sent_json, '$.sentMs', (sent_json ->> 'sentMs') - ${maxStartDelayMs})
       WHERE ended_at_ms IS NULL AND upid IS NULL AND sent_json ->> 'sentMs' IS NOT NULL
@@ -142,8 +144,8 @@ describe('an aggregator that is killed at any moment and started again', () => {
   };
 
   /**
-   * Whether the console says that it still looks up what became of an order that was being sent when its process died. For ten
-   * minutes Proxmox may begin with it, so nothing else is said before.
+   * Returns whether the aggregator is still checking the result of a call that was in flight at the kill. That takes
+   * ten minutes, because Proxmox may start the task that late.
    */
   const isLookedUp = (vmid: number): boolean => {
     const store = new DatabaseSync(storeFile, { readOnly: true });
@@ -159,7 +161,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
     return found !== undefined;
   };
 
-  /** How a part of a run stands in the store; `null` while it is neither ended nor looked up. */
+  /** Returns the stored result of a step; `null` while it is neither finished nor being recovered. */
   const toldSoFar = (vmid: number): Reported | null => {
     if (isLookedUp(vmid)) return { status: 'running', outcome: null, message: 'being looked up' };
     const store = new DatabaseSync(storeFile, { readOnly: true });
@@ -171,18 +173,23 @@ describe('an aggregator that is killed at any moment and started again', () => {
   };
 
   const isRight = ({ status, outcome, message }: Reported, truth: Truth): boolean => {
-    // What had not begun is left out, and says so.
+    // A step that had not started is canceled.
     if (status === 'cancelled') return truth === 'before';
-    // So does what something stood against before it was sent, as HA that has just taken up a guest.
+    // A step can also be blocked before it is sent, for example while HA is picking up a guest.
     if (outcome === null && status === 'failed')
-      return truth === 'before' && message?.endsWith('Nothing was done.') === true;
+      return (
+        truth === 'before' &&
+        [changeServiceMessages.nothingChanged(), operationStepMessages.notSent()].some((text) =>
+          message?.endsWith(text),
+        )
+      );
     if (status === 'running') return truth === 'before' || truth === 'between';
     if (truth === 'wanted') return outcome === 'done' || outcome === 'done_with_warnings';
     if (truth === 'waiting') return outcome === 'waits_for_restart';
     return truth === 'before' ? outcome === 'refused' : outcome === 'partly_done';
   };
 
-  it(`does nothing twice, forgets nothing and reports what is true, in ${kills} kills`, async function () {
+  it(`repeats nothing, loses nothing and reports correctly in ${kills} kills`, async function () {
     this.timeout(60_000 + kills * 30_000);
     const sent = sentForGuests({ simulator, ask });
     const { world, workers } = simulator.world.cluster('lab');
@@ -247,13 +254,13 @@ describe('an aggregator that is killed at any moment and started again', () => {
                 random.pick(['qemu', 'lxc'] as const),
               )
             : scene(single[0], [single]));
-      // Tasks outlive the process that asked for them.
+      // Tasks outlive the process that requested them.
       workers.faults.add({ kind: 'slow', factor: random.between(2, 20) });
-      // A dead worker leaves its guest locked and half changed, which the two steps could not be judged by.
+      // A dead worker leaves its guest locked and partly changed, which would make the two steps unverifiable.
       const badEnd = random.pick([null, null, 'fail', 'stop', kind === 2 ? null : 'die', 'warn'] as const);
       const victim = badEnd === null ? null : random.pick(parts).vmid;
       if (badEnd !== null && victim !== null) workers.faults.add({ kind: badEnd, vmid: victim, times: 1 });
-      // Around the order itself there is most to do wrong.
+      // Most mistakes are possible around the write itself.
       const what = random.pick(['requests', 'writes'] as const);
       const most = what === 'writes' ? 1 : mostRequests;
       const requests = random.between(1, most * (kind === 0 ? 3 : parts.length));
@@ -262,7 +269,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
         ({ status }) => status,
         () => null,
       );
-      // What ended before the kill is killed for after it.
+      // If the run finishes before the kill, kill the aggregator afterward.
       const ended = answer.then(async () => {
         while (
           child.exitCode === null &&
@@ -278,7 +285,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
       if (hasUnfinishedWork()) counts.killedUnfinished += 1;
       endLeases();
       await start();
-      // Who got no answer asks again, as a console does.
+      // Retry after a lost response, as the extension does.
       if ((await answer) === null) await ask(order.person, 'POST', order.route, order.body);
       let ends: readonly Reported[] | null = null;
       for (let look = 0; ends === null && look < 1_200; look += 1) {
@@ -294,7 +301,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
       for (const [index, part] of parts.entries()) {
         const reported = ends?.[index];
         const truth = part.truth();
-        // Of a worker that died Proxmox itself does not know the end.
+        // Proxmox itself does not know the result of a dead worker.
         const isOpen = badEnd === 'die' && reported?.outcome === 'unknown';
         if (reported !== undefined && !isOpen && !isRight(reported, truth))
           wrong.push(

@@ -5,13 +5,13 @@ import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { type KnownCluster, RandomGuests, seeded } from '../support/randomGuests.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
 
-/** How many documents are tried; more by hand: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
+/** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
 const documents = Number(process.env.PROXBOX_RANDOM_PLANS ?? 25);
-/** The first of their seeds, to try others: `PROXBOX_RANDOM_SEED=501`. */
+/** The first seed. To try others: `PROXBOX_RANDOM_SEED=501`. */
 const firstSeed = Number(process.env.PROXBOX_RANDOM_SEED ?? 1);
 const guestsEach = 4;
 
-/** Privileges without which a plan cannot be made. */
+/** Privileges that planning requires. */
 const seeing = [
   'Sys.Audit',
   'Sys.Modify',
@@ -20,14 +20,14 @@ const seeing = [
   'Datastore.AllocateTemplate',
   'SDN.Audit',
 ];
-/** Those that changes need. */
+/** Privileges that changes require. */
 const needed = [
   ...['VM.Allocate', 'VM.Clone', 'VM.Config.CPU', 'VM.Config.Memory', 'VM.Config.Network', 'VM.Config.Disk'],
   ...['VM.Config.CDROM', 'VM.Config.Cloudinit', 'VM.Config.HWType', 'VM.Config.Options', 'SDN.Use'],
   'Datastore.AllocateSpace',
 ];
 
-describe('what a plan permits', () => {
+describe('a change that a plan permits', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService();
@@ -52,7 +52,7 @@ describe('what a plan permits', () => {
     };
   };
 
-  it('is tried with every field that documents know', () => {
+  it('is tested with every document field', () => {
     const random = seeded(1);
     const made = new RandomGuests(random, known());
     const tried = new Set(Array.from({ length: 2_000 }, () => Object.keys(made.next(1_000))).flat());
@@ -63,7 +63,7 @@ describe('what a plan permits', () => {
     );
   });
 
-  /** Plans and applies the documents from a seed on, and answers with what was permitted and then refused. */
+  /** Plans and applies the documents from a seed, and returns the changes that were permitted but then rejected. */
   const tryDocuments = async (
     first: number,
     prepare: (random: () => number) => Promise<void> = () => Promise.resolve(),
@@ -96,14 +96,14 @@ describe('what a plan permits', () => {
     return { permitted, refused };
   };
 
-  it(`is not refused by Proxmox, in ${documents} random documents`, async function () {
+  it(`is not rejected by Proxmox, in ${documents} random documents`, async function () {
     this.timeout(60_000 + documents * 2_000);
     const { permitted, refused } = await tryDocuments(firstSeed);
     assert.deepEqual(refused, [], `${refused.length} of ${permitted} changes that were permitted`);
     assert.ok(permitted > documents, `only ${permitted} changes were permitted`);
   });
 
-  it('is not refused either where the token lacks some of the privileges', async function () {
+  it('is not rejected when the token lacks some privileges', async function () {
     this.timeout(60_000 + documents * 2_000);
     const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
     const { permitted, refused } = await tryDocuments(firstSeed + documents, async (random) => {

@@ -107,7 +107,7 @@ describe('drains on two aggregators that share a store', () => {
     assert.deepEqual(tasks(), [1, 1, 1]);
   });
 
-  it('waits while writes are off, and continues when they are on again', async () => {
+  it('waits while write access is disabled, and continues when it is enabled', async () => {
     const uuid = await interruptedDrain();
     const allow = (allow_writes: boolean) =>
       service.ask('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);

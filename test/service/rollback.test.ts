@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
 import type { DeletionComparison, DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { stopGuest } from '../../src/simulator/world/guestJobs.ts';
 import { keepSnapshot } from '../../src/simulator/world/snapshots.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { patternSequence } from '../support/patternSequence.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
 
-/** db-01 of the simulated cluster `lab`, which has two snapshots and runs. */
+/** db-01 of the simulated cluster `lab`, which is running and has two snapshots. */
 const guest = { vmid: 103, node: 'pve1', kind: 'qemu' };
 const wish = { ...guest, cluster: 'lab', action: 'rollback', snapshot: 'before-upgrade' };
 const target = { ...guest, action: 'rollback', snapshot: 'before-upgrade' };
@@ -41,7 +47,7 @@ describe('rolling back a snapshot with two people', () => {
     return id;
   };
 
-  it('turns the guest back once somebody else agreed, and starts it again', async () => {
+  it('rolls the guest back after approval, and starts it again', async () => {
     world().config.set('cores', '16');
     const filed = (await ask('mira', 'POST', '', wish)).body as unknown as DeletionRequest;
     assert.deepEqual(
@@ -53,8 +59,8 @@ describe('rolling back a snapshot with two people', () => {
     assert.deepEqual(
       compared.along?.map(({ subject, message }) => [subject, message]),
       [
-        ['data', 'What was written to its disks since the snapshot is lost.'],
-        ['state', 'The guest runs. It is switched off for this, without a shutdown, and is started again.'],
+        ['data', approvedActionMessages.dataLost()],
+        ['state', approvedActionMessages.runningWillRestart()],
         ['setting', 'cores: 16 becomes 4.'],
       ],
     );
@@ -70,7 +76,7 @@ describe('rolling back a snapshot with two people', () => {
     assert.equal(service.destroys(), 0);
   });
 
-  it('is not listed for clients that know deletions alone', async () => {
+  it('is not listed for clients that know only deletions', async () => {
     await ask('mira', 'POST', '', wish);
     const listed = async (query: string) => {
       const { requests } = (await ask('tom', 'GET', query)).body as unknown as {
@@ -84,47 +90,79 @@ describe('rolling back a snapshot with two people', () => {
     );
   });
 
-  it('is refused for a snapshot that is not there, was taken anew or is asked for beside a deletion', async () => {
+  it('is rejected for a missing or recreated snapshot, and conflicts with a deletion request', async () => {
     const missing = await ask('mira', 'POST', '', { ...wish, snapshot: 'yesterday' });
-    assert.match(missing.text, /There is no snapshot yesterday of guest 103 of lab/);
+    assert.match(
+      missing.text,
+      messagePattern(approvedActionMessages.snapshotMissing, {
+        snapshot: 'yesterday',
+        vmid: 103,
+        cluster: 'lab',
+      }),
+    );
     assert.equal((await ask('mira', 'POST', '', { ...wish, snapshot: undefined })).status, 422);
     const id = await approved();
-    assert.match((await ask('mira', 'POST', '', { ...guest, cluster: 'lab' })).text, /shall be rolled back/);
+    assert.match(
+      (await ask('mira', 'POST', '', { ...guest, cluster: 'lab' })).text,
+      messagePattern(approvalRequestMessages.alreadyRequested, { action: approvedActionMessages.rollback() }),
+    );
     const old = world().snapshots.get('before-upgrade');
     assert.ok(old);
     world().snapshots.set('before-upgrade', { ...old, takenAtS: old.takenAtS + 60 });
     const executed = await ask('tom', 'POST', `/${id}/execute`, target);
     assert.equal(executed.status, 409);
-    assert.match(executed.text, /was taken anew since.*Nothing was rolled back/);
+    assert.match(
+      executed.text,
+      patternSequence(
+        messagePattern(approvedActionMessages.snapshotRecreated),
+        messagePattern(approvedActionMessages.notRolledBack),
+      ),
+    );
   });
 
-  it('is not asked for over newer snapshots where a disk goes back to the newest only', async () => {
+  it('cannot be requested past newer snapshots on a storage that supports only the latest', async () => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(110);
     assert.ok(found);
     for (const [index, name] of ['older', 'newer'].entries())
       keepSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
     const about = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
     const refused = await ask('mira', 'POST', '', { ...about, snapshot: 'older' });
-    assert.match(refused.text, /snapshot_not_newest.*scsi0.*local-zfs.*Delete newer first/);
+    assert.match(
+      refused.text,
+      patternSequence(
+        /snapshot_not_newest/,
+        messagePattern(approvedActionMessages.snapshotNotLatest, {
+          disk: 'scsi0',
+          storage: 'local-zfs',
+          newer: 'newer',
+        }),
+      ),
+    );
     assert.equal((await ask('mira', 'POST', '', { ...about, snapshot: 'newer' })).status, 200);
   });
 
-  it('tells what is true after an end that was not good', async () => {
+  it('reports the state of the guest after a failed task', async () => {
     const id = await approved();
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmrollback', error: 'rbd error: timed out' });
     await ask('tom', 'POST', `/${id}/execute`, target);
     const { state, outcome, error } = await ended(id);
     assert.deepEqual([state, outcome], ['failed', 'partly_done']);
-    assert.match(error ?? '', /rbd error: timed out.*stopped and locked \(rollback\)/);
+    assert.match(
+      error ?? '',
+      messagePattern(approvedActionMessages.partlyRolledBack, {
+        error: 'rbd error: timed out',
+        status: 'stopped',
+      }),
+    );
   });
 
-  /** Guests that HA leaves alone; both run. */
+  /** Running guests that HA does not manage. */
   const unmanaged = [
     { vmid: 110, node: 'pve2', kind: 'qemu' },
     { vmid: 251, node: 'pve1', kind: 'lxc' },
   ] as const;
 
-  /** Rolls a guest back, which has a snapshot from then on, and answers with the end and whether the guest runs. */
+  /** Takes a snapshot of a guest and rolls back to it. Returns the result and whether the guest is running. */
   const rolledBack = async (
     { vmid, node, kind }: (typeof unmanaged)[number],
     { withMemory = false, isOff = false } = {},
@@ -148,12 +186,16 @@ describe('rolling back a snapshot with two people', () => {
   for (const one of unmanaged) {
     const start = one.kind === 'lxc' ? 'vzstart' : 'qmstart';
 
-    it(`says that a guest is off which ran before, and why (${one.kind})`, async () => {
+    it(`reports why a previously running guest is stopped (${one.kind})`, async () => {
       await service.admin('/tasks/fault', { kind: 'fail', type: start, error: 'start failed: exit code 1' });
       assert.deepEqual(await rolledBack(one), {
         state: 'succeeded',
         outcome: 'done_with_warnings',
-        warning: `The guest was rolled back. It ran before and is stopped now. Start it. Its task on ${one.node} failed: start failed: exit code 1.`,
+        warning: [
+          approvedActionMessages.rolledBack(),
+          approvedActionMessages.notRestarted({ status: 'stopped' }),
+          changeServiceMessages.haTaskFailed({ node: one.node, error: 'start failed: exit code 1' }),
+        ].join(' '),
         status: 'stopped',
       });
     });
@@ -163,12 +205,12 @@ describe('rolling back a snapshot with two people', () => {
       assert.deepEqual(await rolledBack(one), { ...well, status: 'running' });
     });
 
-    it(`leaves a guest off that was off (${one.kind})`, async () => {
+    it(`leaves a stopped guest stopped (${one.kind})`, async () => {
       assert.deepEqual(await rolledBack(one, { isOff: true }), { ...well, status: 'stopped' });
     });
   }
 
-  it('goes on from the memory of a snapshot in the same task', async () => {
+  it('resumes from the RAM of a snapshot in the same task', async () => {
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmstart' });
     for (const isOff of [false, true])
       assert.deepEqual(await rolledBack(unmanaged[0], { withMemory: true, isOff }), {
@@ -185,24 +227,36 @@ describe('rolling back a snapshot with two people', () => {
     return service.admin('/tokens', { action: 'set', id, secret, permissions });
   };
 
-  it('is not asked for where the token may not do it', async () => {
+  it('cannot be requested when the token lacks the privilege', async () => {
     await grant('VM.Allocate');
     assert.match(
       (await ask('mira', 'POST', '', wish)).text,
-      /lacks VM\.Snapshot or VM\.Snapshot\.Rollback on \/vms\/103.*Nothing was asked for/,
+      patternSequence(
+        messagePattern(preflightMessages.privilegeMissing, {
+          privileges: 'VM.Snapshot or VM.Snapshot.Rollback',
+          path: '/vms/103',
+        }),
+        messagePattern(approvalRequestMessages.notCreated),
+      ),
     );
   });
 
-  it('stays approved when Proxmox refuses it', async () => {
+  it('stays approved when Proxmox rejects it', async () => {
     const id = await approved();
     const error = 'Permission check failed (/vms/103, VM.PowerMgmt)';
     await service.admin('/tasks/fault', { kind: 'refuse', status: 403, vmid: 103, error });
     const executed = await ask('tom', 'POST', `/${id}/execute`, target);
-    assert.match(executed.text, /was not rolled back.*VM\.PowerMgmt.*stays approved/);
+    assert.match(
+      executed.text,
+      messagePattern(approvalRequestMessages.executionFailed, {
+        action: approvedActionMessages.rollback(),
+        error: /.*VM\.PowerMgmt.*/,
+      }),
+    );
     assert.equal(world().status, 'running');
   });
 
-  it('finds a rollback whose answer was lost, and orders it once', async () => {
+  it('recovers a rollback whose response was lost without sending it again', async () => {
     const id = await approved();
     await service.admin('/fault', { kind: 'lostReply', path: '/nodes/pve1/qemu/103/snapshot' });
     await ask('tom', 'POST', `/${id}/execute`, target);

@@ -11,43 +11,43 @@ import { until } from './harness.ts';
 import type { IntentService, Person } from './intentHarness.ts';
 
 /**
- * What is true in the simulated cluster after a change: everything as before, as wanted, saved for the guest's next start, or
- * none of these.
+ * The actual state of the simulated cluster after a change: unchanged, as desired, pending until the guest's next
+ * start, or in between.
  */
 export type Truth = 'before' | 'wanted' | 'waiting' | 'between';
 
-/** What the console says of a change. */
+/** The result that the aggregator reports for a change. */
 export type Reported = Pick<RunItem, 'status' | 'outcome' | 'message'>;
 
-/** What is asked of the console to have something sent. */
+/** A request to the aggregator that causes a call to Proxmox. */
 export interface Order {
   readonly person: Person;
   readonly route: string;
   readonly body: object;
-  /** What the console says of the end of each part; `null` while there is none. */
+  /** Returns the reported result of each step; `null` while there is none. */
   ends(): Promise<readonly Reported[] | null>;
 }
 
-/** The part of a service that is asked, and its cluster. */
+/** The parts of the test service that the cases use. */
 export type Asked = Pick<IntentService, 'simulator' | 'ask'>;
 
-/** Something that is sent to Proxmox. */
+/** A test case for one kind of call to Proxmox. */
 export interface Sent {
   /**
-   * What does it, whose ends are its ends: a task that answers the call, the call itself, which changes settings of a guest or
-   * notes something, or HA with a task of its own once the call has noted the wish.
+   * What performs the change: a task started by the call, the call itself (which changes guest settings or other
+   * configuration), or HA in a task of its own.
    */
   readonly by: 'task' | 'settings' | 'note' | 'ha';
-  /** Changes settings after its task, which may be taken in part. */
+  /** Whether it changes settings after its task, which can be partly applied. */
   readonly hasSettings?: true;
-  /** Removes several disks one after the other, and may break off in between. */
+  /** Whether it removes several disks in sequence, and can fail in between. */
   readonly removesDisks?: true;
-  /** Takes the next free number: of two at once, Proxmox refuses one. */
+  /** Whether it uses the next free VMID, so that Proxmox rejects one of two concurrent calls. */
   readonly takesNumber?: true;
-  /** Makes what it is done to. */
+  /** Creates the guest that the case acts on. */
   prepare(vmid: number): void | Promise<void>;
   order(vmid: number): Order;
-  /** What is done to the guest, for what runs of several steps do. */
+  /** Returns the operation as a step, for runs with several steps. */
   step?(vmid: number): OperateStep;
   truth(vmid: number): Truth;
 }
@@ -58,7 +58,7 @@ const from = 'pve1';
 const to = 'pve2';
 const gone = { status: '', lock: null } as const;
 
-/** Everything that is sent to Proxmox for one guest, by what it does. */
+/** Returns a case for every kind of call that targets one guest, by description. */
 export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
   const cluster = worldOf(service, 'lab');
   const world = (vmid: number): GuestWorld | undefined => cluster.guests.get(vmid);
@@ -68,7 +68,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
     return guest;
   };
   const put: PutGuest = (spec) => void putGuest(cluster, { node: from, ...spec });
-  /** Verbs of one kind of guest. */
+  /** Returns the operation cases for one guest type. */
   const verbs = (type: 'qemu' | 'lxc'): Readonly<Record<string, Sent>> => {
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     const started = new Map<number, number | null>();
@@ -108,7 +108,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       (vmid) => ({ name: `copy-${vmid}` }),
       () => false,
     );
-    const word = type === 'qemu' ? 'machine' : 'container';
+    const word = type === 'qemu' ? 'VM' : 'container';
     const diskKey = type === 'qemu' ? 'scsi0' : 'rootfs';
     return {
       [`starting a ${word}`]: verb('start', off, none, runs),
@@ -147,7 +147,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       [`cloning a ${word}`]: {
         ...clone,
         takesNumber: true,
-        // The new guest gets the next free number, and its name with the end of the task.
+        // The new guest gets the next free VMID, and its name when the task ends.
         truth(vmid) {
           const copy = [...cluster.guests.values()].find(({ name }) => name === `copy-${vmid}`);
           if (copy !== undefined) return copy.lock === null ? 'wanted' : 'between';
@@ -156,7 +156,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       },
     };
   };
-  /** Changes of a document. */
+  /** Returns a case for a change from an intent document. */
   const document = (
     diff: (vmid: number) => object,
     rest: Pick<Sent, 'truth'> & Partial<Pick<Sent, 'prepare' | 'by'>>,
@@ -172,7 +172,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
     return guest.lock === null ? 'wanted' : 'between';
   };
   const wishes = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
-  /** What a guest has of {@link wishes}. */
+  /** Returns how much of {@link wishes} a guest has. */
   const hasWishes = (vmid: number): Truth => {
     const { config, pending } = known(vmid);
     const has = (values: ReadonlyMap<string, string | null>) => [
@@ -204,7 +204,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       prepare: (vmid) => put({ vmid, type }),
       truth: (vmid) => (known(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
     });
-  /** What needs a second person, asked for and approved. */
+  /** Returns a case for an action that is requested and approved first. */
   const guarded = (
     type: 'qemu' | 'lxc',
     wish: object,
@@ -238,7 +238,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
           async ends() {
             const request = (await service.ask('tom', 'GET', path)).body as unknown as DeletionRequest;
             const { state, outcome, error, warning } = request;
-            // What Proxmox refused can be ordered again.
+            // A request that Proxmox rejected can be executed again.
             if (state === 'approved' && error !== null && request.executed_at === null)
               return [{ status: 'failed', outcome: 'refused', message: error }];
             return state === 'succeeded' || state === 'failed'
@@ -285,7 +285,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
     truth: (vmid) => (isSo(known(vmid)) ? 'wanted' : 'before'),
   });
   return {
-    'making a machine': document(
+    'creating a VM': document(
       (vmid) => ({
         op: 'create',
         kind: 'qemu',
@@ -293,7 +293,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       }),
       { truth: isMade },
     ),
-    'making a container': document(
+    'creating a container': document(
       (vmid) => ({
         op: 'create',
         kind: 'lxc',
@@ -310,7 +310,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
     ),
     ...Object.fromEntries(
       (['qemu', 'lxc'] as const).map((kind) => [
-        `making a ${kind === 'qemu' ? 'machine' : 'container'} of a template`,
+        `cloning a ${kind === 'qemu' ? 'VM' : 'container'} from a template`,
         document(
           (vmid) => ({
             op: 'create',
@@ -321,7 +321,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
         ),
       ]),
     ),
-    'making a machine of a template with settings': {
+    'cloning a VM from a template with settings': {
       ...document(
         (vmid) => ({
           op: 'create',
@@ -339,24 +339,24 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       ),
       hasSettings: true,
     },
-    'changing a stopped machine': changed('qemu', 'stopped'),
-    'changing a running machine': changed('qemu', 'running'),
+    'changing a stopped VM': changed('qemu', 'stopped'),
+    'changing a running VM': changed('qemu', 'running'),
     'changing a running container': changed('lxc', 'running'),
-    'making a disk of a machine larger': larger('qemu', 'scsi0'),
-    'making a volume of a container larger': larger('lxc', 'rootfs'),
-    'destroying a machine': { ...guarded('qemu', {}, {}, isGone, addDisk), removesDisks: true },
+    'resizing a VM disk': larger('qemu', 'scsi0'),
+    'resizing a container volume': larger('lxc', 'rootfs'),
+    'destroying a VM': { ...guarded('qemu', {}, {}, isGone, addDisk), removesDisks: true },
     'destroying a container': {
       ...guarded('lxc', {}, {}, isGone, addDisk),
       removesDisks: true,
     },
-    'rolling a machine back': guarded('qemu', rollback, withSnapshot, isBack),
+    'rolling a VM back': guarded('qemu', rollback, withSnapshot, isBack),
     'rolling a container back': guarded('lxc', rollback, withSnapshot, isBack),
     ...machine,
     ...verbs('lxc'),
     ...sentForHa(service, put),
-    'resetting a machine': {
+    'resetting a VM': {
       ...plain('reset', 'running', () => false),
-      // Only what runs in the machine begins anew.
+      // A reset restarts only the guest OS.
       truth: (vmid) =>
         [...cluster.tasks.all].some(
           ({ type, id, status }) =>
@@ -365,7 +365,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
           ? 'wanted'
           : 'before',
     },
-    'reverting what waits for the next start': {
+    'reverting pending changes': {
       by: 'note',
       prepare(vmid) {
         put({ vmid });
@@ -374,12 +374,12 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
       order: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
       truth: (vmid) => (known(vmid).pending.has('cores') ? 'before' : 'wanted'),
     },
-    'pausing a machine': plain('suspend', 'running', ({ status }) => status === 'paused'),
-    'resuming a machine': plain('resume', 'paused', ({ status }) => status === 'running'),
+    'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
+    'resuming a VM': plain('resume', 'paused', ({ status }) => status === 'running'),
   };
 }
 
-/** What is sent for guests that HA takes care of, or is to. */
+/** Returns the cases for guests that HA manages or is about to manage. */
 function sentForHa(service: Asked, put: PutGuest): Readonly<Record<string, Sent>> {
   const { guests, store } = worldOf(service, 'lab');
   const entry = (vmid: number) => store.resources.get(`vm:${vmid}`);
@@ -425,9 +425,9 @@ function sentForHa(service: Asked, put: PutGuest): Readonly<Record<string, Sent>
     ),
     'having HA move a guest': sent('ha', started, { verb: 'migrate_with_ha', options: there }, isThere),
     'having HA relocate a guest': sent('ha', started, { verb: 'relocate_with_ha', options: there }, isThere),
-    'starting a guest of HA': sent('task', stopped, { verb: 'start' }, isNow('running')),
-    'shutting a guest of HA down': sent('task', started, { verb: 'shutdown' }, isNow('stopped')),
-    'moving a guest of HA': sent('task', started, { verb: 'migrate', options: there }, isThere),
+    'starting an HA guest': sent('task', stopped, { verb: 'start' }, isNow('running')),
+    'shutting an HA guest down': sent('task', started, { verb: 'shutdown' }, isNow('stopped')),
+    'moving an HA guest': sent('task', started, { verb: 'migrate', options: there }, isThere),
   };
 }
 
@@ -435,7 +435,7 @@ export function worldOf(service: Asked, name: string): ClusterWorld {
   return service.simulator.world.cluster(name).world;
 }
 
-/** A run that does these things, so many at a time. */
+/** Returns a request that runs these steps with the given concurrency. */
 export function runOf(
   service: Asked,
   steps: readonly OperateStep[],
@@ -450,7 +450,7 @@ export function runOf(
   };
 }
 
-/** A run that applies a document of one change. */
+/** Returns a request that applies a document with one change. */
 export function applied(service: Asked, diff: object): Order {
   const uuid = randomUUID();
   return {

@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type FleetEvent, type FleetEvents, fleetEventsSchema } from '../../src/contract/model/fleetEvent.ts';
 import { brief } from '../unit/aggregator/history/harness.ts';
 import { configFor, request, type Service, startService } from './harness.ts';
 
-/** Looks again until it is so; the runner's deadline ends it when it never is. */
+/** Polls until the result meets a condition. The test timeout ends it otherwise. */
 async function eventually<T>(look: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
   for (;;) {
     const value = await look();
@@ -29,7 +30,7 @@ describe('GET /fleet/events', function () {
     rmSync(folder, { recursive: true });
   });
 
-  /** @param speed how much faster the simulated time runs; at more than one a busy machine makes its daemons late. */
+  /** @param speed the simulation speed. Above 1, a busy machine can make the simulated daemons late. */
   const start = async (store: boolean, speed: number): Promise<void> => {
     service = await startService({
       simulator: { clusters: ['prod'], speed },
@@ -60,7 +61,7 @@ describe('GET /fleet/events', function () {
     assert.ok(reply.ok, await reply.text());
   };
 
-  it('tells how a node dies, is fenced, and what becomes of its resources', async () => {
+  it('records a node failure, its fencing and the recovery of its resources', async () => {
     await start(true, 15);
     const { guests } = fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
     const onNode = guests
@@ -82,7 +83,7 @@ describe('GET /fleet/events', function () {
     const states = events.filter(({ subject }) => subject === 'vm:1031').map(({ to }) => to);
     assert.equal(states[0], 'fence', String(states));
     assert.equal(states.at(-1), 'started');
-    // Guests without HA are told as well, in the round in which their node was lost.
+    // Non-HA guests are recorded too, in the round in which their node went offline.
     const lostMs = events.find(({ to }) => to === 'offline')?.atMs;
     assert.deepEqual(
       events
@@ -94,7 +95,7 @@ describe('GET /fleet/events', function () {
     assert.ok(events.every(({ to }) => to !== 'notQuorate' && to !== 'lost'));
     assert.equal(new Set(events.map(({ id }) => id)).size, events.length);
 
-    // The filters give parts of the same.
+    // Filters return subsets of the same events.
     const guest = await all('?cluster=prod&sid=vm:1031&limit=1000');
     assert.ok(guest.length > 2);
     assert.ok(guest.every(({ vmid }) => vmid === 1031));
@@ -118,7 +119,7 @@ describe('GET /fleet/events', function () {
     assert.deepEqual(json.body, (await ask('?kind=fencing')).events);
   });
 
-  it('tells that reading was lost and regained, and nothing of the cluster, when Proxmox does not answer', async () => {
+  it('records only the loss and recovery of the connection while Proxmox is unreachable', async () => {
     await start(false, 1);
     await service.fault('prod', { kind: 'refuse' });
     await eventually(all, (list) => list.some(({ to }) => to === 'lost'));
@@ -132,10 +133,10 @@ describe('GET /fleet/events', function () {
     ]);
     const { kept, notice } = await ask('');
     assert.equal(kept, 'memory');
-    assert.match(notice ?? '', /no store/);
+    assert.equal(notice, apiErrorMessages.historyInMemory());
   });
 
-  it('refuses what it does not understand', async () => {
+  it('rejects invalid queries', async () => {
     await start(false, 1);
     for (const query of ['?kind=weather', '?sid=105', '?before=x', '?limit=0', '?since=-1', '?colour=red'])
       assert.equal((await service.ask(`/fleet/events${query}`)).status, 422, query);

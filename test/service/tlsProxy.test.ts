@@ -17,7 +17,7 @@ import { configFor } from './harness.ts';
 const name = 'aggregator.example.net';
 const key = 'a-key-of-at-least-thirty-two-characters';
 
-/** The example for a program in the manual. */
+/** Returns a proxy's example configuration from the manual. */
 function exampleOf(program: string): string {
   const manual = readFileSync(path.join(rootDir, 'docs', 'aggregator.md'), 'utf8');
   const example = manual.split(`\`\`\`${program}\n`)[1]?.split('```')[0];
@@ -31,7 +31,7 @@ function programOf(name: string): string {
   return file;
 }
 
-/** Puts what is special to this machine into an example; what is not found there is a fault of the example. */
+/** Substitutes this machine's paths and ports into an example. Fails if the example lacks one of the originals. */
 function adapted(example: string, changes: Readonly<Record<string, string>>): string {
   return Object.entries(changes).reduce((text, [from, to]) => {
     assert.ok(text.includes(from), `the example says "${from}"`);
@@ -46,7 +46,7 @@ interface Place {
   readonly behind: string;
 }
 
-/** Starts each program with the example of the manual. */
+/** Starts each proxy with its example from the manual. */
 const proxies: Readonly<Record<string, (place: Place) => OwnedProcess>> = {
   nginx({ folder, port, behind }) {
     const server = adapted(exampleOf('nginx'), {
@@ -79,7 +79,7 @@ const proxies: Readonly<Record<string, (place: Place) => OwnedProcess>> = {
   },
 };
 
-describe('an aggregator behind a proxy with TLS, set up as the manual says', () => {
+describe('an aggregator behind a TLS proxy that is configured as in the manual', () => {
   let folder: string;
   let certificate: Certificate;
   let trusted: string;
@@ -122,7 +122,7 @@ describe('an aggregator behind a proxy with TLS, set up as the manual says', () 
   });
 
   for (const [program, start] of Object.entries(proxies))
-    it(`answers through ${program}, the stream and consoles included`, async () => {
+    it(`serves requests, the stream and consoles through ${program}`, async () => {
       const own = path.join(folder, program);
       mkdirSync(own);
       writeFileSync(path.join(own, 'cert.pem'), certificate.cert);

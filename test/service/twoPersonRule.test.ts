@@ -57,7 +57,10 @@ describe('the two-person rule over HTTP', function () {
     String((await call(by, 'POST', '/auth/keys', { actor, permissions: list })).body.raw_key);
   const file = (key: string, target: object) => call(key, 'POST', requests, { cluster: 'lab', ...target });
 
-  /** Tries both the console's and the plugin's routes, rejects what is left, and returns whether anything was approved. */
+  /**
+   * Tries both the extension's and the plugin's routes, rejects leftover requests, and returns whether anything was
+   * approved.
+   */
   const getsApproved = async (requester: string, approver: string, target: object): Promise<boolean> => {
     const { deletions } = backend.opened.writeSide?.store ?? assert.fail();
     const [before] = await deletions.list({ limit: 1 });

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseCliOptions } from '../../src/simulator/cliOptions.ts';
+import { simulatorCliMessages } from '../../src/simulator/simulatorCliMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { call } from './support/call.ts';
 
 const cli = fileURLToPath(new URL('../../src/simulator/cli.ts', import.meta.url));
@@ -90,7 +92,8 @@ describe('simulator command', function () {
     });
     const [code] = (await once(child, 'close')) as [number];
     assert.equal(code, 1);
-    assert.match(text, /^simulator: failed to start\. --port: .+\n$/);
+    assert.match(text, /^simulator: .+\n$/);
+    assert.match(text, messagePattern(simulatorCliMessages.startFailed, { reason: /--port: .+/ }));
     assert.throws(() => parseCliOptions(['--nope']), /--nope/);
     assert.throws(() => parseCliOptions(['--releases', '9.2,7.0']), /--releases/);
   });

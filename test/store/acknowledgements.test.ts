@@ -7,7 +7,7 @@ const place = '/fleet/clusters/lab/acknowledgements';
 const alarm = 'nodeLost node:lab/pve3';
 const dayMs = 24 * 3_600_000;
 
-describeOnEngines('who acknowledged an alarm', (stores) => {
+describeOnEngines('an alarm acknowledgement', (stores) => {
   let servers: readonly WriteServer[];
   beforeEach(async () => {
     const store = await stores.next();
@@ -22,7 +22,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.ok(first);
     return first.ask(...call);
   };
-  /** What the consoles at both aggregators see once a while has passed. */
+  /** Returns what the clients of both aggregators see after the reload interval. */
   const seen = async () => {
     await stores.clock.advance(6_000);
     await Promise.all(servers.map(({ opened }) => opened.collector.refresh()));
@@ -33,17 +33,17 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     );
   };
 
-  it('is told to the consoles of every aggregator over the store, by the name of the key', async () => {
+  it("is published by every aggregator that shares the store, with the key's actor", async () => {
     const reply = await ask(viewerKey, 'POST', place, { alarm, guests: [105, 201] });
     assert.deepEqual([reply.status, reply.body.by], [200, 'vera']);
     const own = servers[0]?.opened.collector.snapshot().clusters[0]?.acknowledgements;
-    assert.deepEqual(own, [reply.body], 'at once where it was said');
+    assert.deepEqual(own, [reply.body], 'immediately on the aggregator that received it');
     assert.deepEqual(await seen(), [[['vera', [105, 201]]], [['vera', [105, 201]]]]);
     await ask(tomKey, 'POST', place, { alarm, guests: [105, 201, 202] });
     assert.deepEqual(await seen(), [[['tom', [105, 201, 202]]], [['tom', [105, 201, 202]]]]);
   });
 
-  it('is forgotten when the alarm is over, but not by a console that means an earlier one', async () => {
+  it('is removed when its alarm ends, but not by a request for an earlier one', async () => {
     const first = await ask(miraKey, 'POST', place, { alarm, guests: [] });
     await stores.clock.advance(1_000);
     const second = await ask(tomKey, 'POST', place, { alarm, guests: [] });
@@ -54,7 +54,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.deepEqual(await seen(), [[], []]);
   });
 
-  it('counts for a month, and is deleted only behind a thousand newer ones: the clock may be wrong', async () => {
+  it('expires after a month, but is deleted only if 1,000 newer ones exist', async () => {
     const kept = servers[0]?.opened.writeSide?.store.acknowledgements;
     const old = { alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
     await kept?.save('lab', old);
@@ -67,7 +67,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.equal((await kept?.list(0))?.get('lab')?.length, 1);
   });
 
-  it('is journaled once when it is made and once when it ends', async () => {
+  it('is journaled once when it is created and once when it ends', async () => {
     const { atMs } = (await ask(viewerKey, 'POST', place, { alarm, guests: [] })).body;
     for (const key of [tomKey, miraKey]) await ask(key, 'POST', `${place}/end`, { alarm, atMs });
     const entries = (await ask(viewerKey, 'GET', '/audit')).body.entries as Record<string, unknown>[];
@@ -80,7 +80,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     );
   });
 
-  it('is limited per cluster, also where an earlier release stored more', async () => {
+  it('is limited per cluster, even if an earlier release stored more', async () => {
     const { acknowledgements: kept, clock } = servers[0]?.opened.writeSide?.store ?? assert.fail();
     for (let index = 0; index <= acknowledgementLimits.alarms; index += 1)
       await kept.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
@@ -89,7 +89,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.equal((await seen())[0]?.length, acknowledgementLimits.alarms);
   });
 
-  it('is limited in its guests while the cluster cannot be read', async () => {
+  it('has a guest limit even while the cluster is unreachable', async () => {
     const guests = Array.from({ length: 10_000 }, (_, index) => 100 + index);
     const statuses = [];
     for (const name of ['a', 'b', 'c', 'a'])
@@ -97,7 +97,7 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.deepEqual(statuses, [200, 200, 409, 200]);
   });
 
-  it('is refused for a cluster that is not there, without a key, and with a name of its own', async () => {
+  it('is rejected for an unknown cluster, without a key, or with a client-supplied actor', async () => {
     const status = async (...call: Parameters<typeof ask>) => (await ask(...call)).status;
     const body = { alarm, guests: [] };
     assert.equal(await status(miraKey, 'POST', '/fleet/clusters/none/acknowledgements', body), 404);

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
+import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
+import { AuditUnavailable } from '../../src/aggregator/audit/auditUnavailable.ts';
 import { RefusedChange } from '../../src/aggregator/audit/refusedChange.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { undoSteps } from './support/undoSteps.ts';
 
@@ -47,10 +50,10 @@ describeOnEngines('audit journal', (stores) => {
       },
     );
     await audit.complete(entry, { result: 'failed' });
-    assert.equal((await audit.list({})).entries[0]?.result, 'succeeded', 'the first completion holds');
+    assert.equal((await audit.list({})).entries[0]?.result, 'succeeded', 'the first completion wins');
   });
 
-  it('writes an event once, however often its writer tries', async () => {
+  it('writes a retried event only once', async () => {
     const { audit } = await stores.fresh();
     const closed = { ...action, action: 'console_close', entryId: 'closed-1', result: 'succeeded' } as const;
     for (const _try of [1, 2]) await audit.event(closed);
@@ -58,7 +61,7 @@ describeOnEngines('audit journal', (stores) => {
     assert.equal((await audit.list({ action: 'console_close' })).entries.length, 2);
   });
 
-  it('is whole after any number of rows, and tells its head', async () => {
+  it('verifies an intact chain and returns its head', async () => {
     const { audit } = await stores.fresh();
     for (let i = 0; i < 5; i += 1) {
       const entry = await audit.begin({ ...action, target: `vm:prod/${i}` });
@@ -69,7 +72,7 @@ describeOnEngines('audit journal', (stores) => {
     assert.match(verified.head_hash ?? '', /^[0-9a-f]{64}$/);
   });
 
-  it('refuses to change or remove a row', async () => {
+  it('rejects updates and deletions', async () => {
     const { audit, db } = await stores.fresh();
     await audit.begin(action);
     await assert.rejects(db.updateTable('audit').set({ actor: 'eve' }).execute(), /never changed/);
@@ -83,7 +86,7 @@ describeOnEngines('audit journal', (stores) => {
     ['a removed row', `delete from audit where seq = 2`],
     ['exchanged rows', `update audit set seq = case seq when 2 then -3 else -2 end where seq in (2, 3)`],
   ] as const) {
-    it(`finds ${what}`, async () => {
+    it(`detects ${what}`, async () => {
       const store = await stores.fresh();
       for (let i = 0; i < 4; i += 1) await store.audit.begin(action);
       const triggers =
@@ -95,7 +98,7 @@ describeOnEngines('audit journal', (stores) => {
       const verified = await store.audit.verify();
       assert.equal(verified.intact, false);
       assert.equal(verified.broken_at, what === 'a removed row' ? 3 : 2);
-      assert.match(verified.message ?? '', /^Row \d/);
+      assert.match(verified.message ?? '', messagePattern(auditJournalMessages.intactUpTo, { row: 1 }));
     });
   }
 
@@ -113,13 +116,13 @@ describeOnEngines('audit journal', (stores) => {
     assert.deepEqual([verified.intact, verified.rows], [true, 120]);
   });
 
-  it('stops the action when it cannot be written', async () => {
+  it('rejects an action that cannot be journaled', async () => {
     const { audit, db } = await stores.fresh();
     await sql`drop table audit`.execute(db);
-    await assert.rejects(audit.begin(action), /audit journal cannot be written/);
+    await assert.rejects(audit.begin(action), AuditUnavailable);
   });
 
-  it('says what became of a change of the store, in the transaction that makes it', async () => {
+  it("records the result of a store change in that change's transaction", async () => {
     const { audit, db } = await stores.fresh();
     const change = (why: Error | null) =>
       audit.change(action, async (on) => {
@@ -136,7 +139,7 @@ describeOnEngines('audit journal', (stores) => {
       [
         ['succeeded', null],
         ['blocked', 'Not that colour.'],
-        ['failed', 'The store refused the change.'],
+        ['failed', auditJournalMessages.storeRejected()],
       ],
     );
     assert.equal((await audit.verify()).intact, true);
@@ -178,7 +181,7 @@ describeOnEngines('audit journal', (stores) => {
     assert.equal(second.nextBefore, null);
   });
 
-  it('lets another process complete what one announced', async () => {
+  it('lets another process complete an entry', async () => {
     const place = await stores.next();
     const { audit } = await stores.open(place);
     const entryId = await audit.begin(action);
@@ -191,12 +194,12 @@ describeOnEngines('audit journal', (stores) => {
     assert.deepEqual(
       entries.map(({ result }) => result),
       ['outcome_unknown'],
-      'the first completion holds',
+      'the first completion wins',
     );
     assert.equal((await audit.verify()).rows, 2);
   });
 
-  it('tells announcements that have no end, and gives each one end however many processes do', async () => {
+  it('lists open entries, and completes each once across processes', async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     const { audit, clock } = processes[0]!;
@@ -214,7 +217,7 @@ describeOnEngines('audit journal', (stores) => {
       ),
     );
     assert.deepEqual(await forgotten(clock.now()), []);
-    // As a process leaves it that does not know the list yet.
+    // Simulates a stale row from a process that predates `audit_open`.
     const { db } = processes[0]!;
     await db.insertInto('audit_open').values({ entry_id: entryId, at_ms: 1 }).execute();
     await audit.complete(entryId, { result: 'failed' });
@@ -223,7 +226,7 @@ describeOnEngines('audit journal', (stores) => {
     assert.deepEqual([verified.intact, verified.rows], [true, 5]);
   });
 
-  it('finds what was left open before it kept a list of that', async () => {
+  it('finds entries that were left open before the audit_open migration', async () => {
     const place = await stores.next();
     const before = await stores.open(place);
     const entryId = await before.audit.begin(action);
@@ -237,7 +240,7 @@ describeOnEngines('audit journal', (stores) => {
     );
   });
 
-  it('writes no secret, wherever it stands', async () => {
+  it('stores no secrets in any field', async () => {
     const { audit, db } = await stores.fresh(['configured-token-value']);
     const entry = await audit.begin({
       ...action,

@@ -7,7 +7,7 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { FakeClock } from '../support/fakeClock.ts';
 import { miraKey, startWriteServer } from './support/writeServer.ts';
 
-describe('a SQLite store that is backed up and restored as the manual says', () => {
+describe('a SQLite store that is backed up and restored as the manual describes', () => {
   const manual = readFileSync(path.join(rootDir, 'docs', 'aggregator.md'), 'utf8');
   const [backUp, restore] = [...manual.matchAll(/```sh\n([^`]*\/var\/lib\/proxbox\/store\.db[^`]*)```/g)].map(
     ([, script]) => script ?? '',
@@ -26,7 +26,7 @@ describe('a SQLite store that is backed up and restored as the manual says', () 
     });
   };
 
-  it('holds what it held at that moment, although the aggregator went on', async () => {
+  it('contains the state at the time of the backup', async () => {
     const place = { kind: 'sqlite', file: path.join(folder, 'store.db') } as const;
     const clock = new FakeClock();
     const server = await startWriteServer(place, clock);

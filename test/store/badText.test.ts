@@ -6,7 +6,7 @@ const nul = String.fromCharCode(0);
 const bidi = String.fromCharCode(0x202e);
 const target = { cluster: 'lab', vmid: 105, node: 'pve1', kind: 'qemu' };
 
-describeOnEngines('text that no store and no screen should hold', (stores) => {
+describeOnEngines('text with control characters', (stores) => {
   let server: WriteServer;
   beforeEach(async () => {
     server = await startWriteServer(await stores.next(), stores.clock);
@@ -30,14 +30,14 @@ describeOnEngines('text that no store and no screen should hold', (stores) => {
     ],
   ];
   for (const [method, url, body, place] of refused)
-    it(`is refused with its place: ${method} ${url} ${JSON.stringify(body ?? {}).replace(bidi, '(bidi)')}`, async () => {
+    it(`is rejected with its location: ${method} ${url} ${JSON.stringify(body ?? {}).replace(bidi, '(bidi)')}`, async () => {
       const reply = await server.ask(miraKey, method, url, body);
       assert.equal(reply.status, 422, reply.text);
       assert.ok(reply.text.includes(place), reply.text);
       assert.equal(((await server.ask(miraKey, 'GET', '/audit')).body.entries as unknown[]).length, 0);
     });
 
-  it('nor are fields that cancelling a run does not know', async () => {
+  it('is not the only invalid input: canceling a run rejects unknown fields', async () => {
     const cancel = (body?: object) => server.ask(miraKey, 'POST', '/intent/runs/r-1/cancel', body);
     const unknown = await cancel({ force: true });
     assert.equal(unknown.status, 422, unknown.text);
@@ -45,7 +45,7 @@ describeOnEngines('text that no store and no screen should hold', (stores) => {
     assert.deepEqual([(await cancel()).status, (await cancel({})).status], [404, 404]);
   });
 
-  it('is looked for however deep a body is nested', async () => {
+  it('is checked without overflowing the stack in a deeply nested body', async () => {
     const payload = `{"cluster":"lab","diffs":${'['.repeat(200_000)}${']'.repeat(200_000)}}`;
     const reply = await server.ask(miraKey, 'POST', '/intent/plan', undefined, { payload });
     assert.equal(reply.status, 422);

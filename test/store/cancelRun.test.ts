@@ -6,7 +6,7 @@ import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from '
 
 const annKey = 'ann-key-of-at-least-thirty-two-characters';
 
-describeOnEngines('cancelling a run', (stores) => {
+describeOnEngines('canceling a run', (stores) => {
   let server: WriteServer;
   beforeEach(async () => {
     server = await startWriteServer(await stores.next(), stores.clock, {
@@ -42,7 +42,7 @@ describeOnEngines('cancelling a run', (stores) => {
   });
   afterEach(() => server.opened.dispose());
 
-  it('is for whoever began it and for an administrator, and is on record', async () => {
+  it('is allowed for its actor and for administrators, and is journaled', async () => {
     const cancel = (key: string) => server.ask(key, 'POST', '/intent/runs/r-1/cancel');
     for (const key of [viewerKey, annKey]) {
       const refused = await cancel(key);

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
 import { type IntentService, startIntentService, switchOn } from '../service/intentHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
 
@@ -27,7 +30,7 @@ describe('a restart of PostgreSQL', () => {
   });
   afterEach(() => service.stop());
 
-  /** Clients that read without a pause; gives the kinds of answers they got. */
+  /** Starts clients that read continuously. The returned function stops them and returns one response per status. */
   const readAllTheTime = () => {
     const seen = new Map<number, string>();
     let isOver = false;
@@ -51,28 +54,32 @@ describe('a restart of PostgreSQL', () => {
   };
 
   for (const how of ['fast', 'immediate'] as const)
-    it(`(${how}) ends nothing: requests get 503 with a next step until it is back, and the log tells it once`, async () => {
+    it(`(${how}) returns 503 until it recovers, and logs the outage once`, async () => {
       const end = readAllTheTime();
       await postgres.down(how);
       const refused = await service.ask('mira', 'PATCH', '/intent/settings', {
         intent_deletion_request_ttl_days: 8,
       });
       assert.equal(refused.status, 503);
-      assert.match(refused.text, /Try again in some seconds/);
+      assert.match(refused.text, messagePattern(apiErrorMessages.storeUnreachableHint));
       await postgres.up();
-      await waitUntil('both to tell that the store is back', () => lines.length >= 4, 20_000);
+      await waitUntil('both aggregators to log the recovery', () => lines.length >= 4, 20_000);
       const seen = await end();
       assert.deepEqual([...seen.keys()].sort(), [200, 503]);
-      assert.match(seen.get(503) ?? '', /"The store of this server does not answer".*Try again/);
+      assert.deepEqual(JSON.parse(seen.get(503) ?? ''), {
+        message: apiErrorMessages.storeUnreachable(),
+        detail: apiErrorMessages.storeUnreachableHint(),
+        python_exception: null,
+      });
       assert.deepEqual(lines.sort(), [
-        ...Array(2).fill('error: the store does not answer: requests that need it get 503 until it does'),
-        ...Array(2).fill('info: the store answers again'),
+        ...Array(2).fill(`error: ${storeMessages.logUnreachable()}`),
+        ...Array(2).fill(`info: ${storeMessages.logRecovered()}`),
       ]);
       for (const process of [0, 1])
         assert.equal((await service.ask('mira', 'GET', '/audit/verify', undefined, process)).status, 200);
     });
 
-  it('does not stop a run, which goes on where it was', async () => {
+  it('does not interrupt a run', async () => {
     const diffs = Array.from({ length: 6 }, (_, index) => ({
       op: 'create',
       kind: 'qemu',

@@ -4,7 +4,7 @@ import type { Store } from '../../src/aggregator/store/store.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, type WriteServer } from './support/writeServer.ts';
 
-/** Statements that make every write fail, and that undo this. */
+/** Statements that make every write fail, and that restore writes. */
 const readOnly = {
   sqlite: ['pragma query_only = on', 'pragma query_only = off'],
   postgres: [
@@ -35,7 +35,7 @@ describeOnEngines('GET /health', (stores) => {
     return health();
   };
 
-  it('reports a store that refuses writes until it accepts them again', async () => {
+  it('reports a store that rejects writes until it accepts them again', async () => {
     const [refuse, accept] = readOnly[store.dialect];
     assert.deepEqual(await health(), ready);
     await sql.raw(refuse).execute(store.db);

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { KeysUsageError, readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
+import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
+import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
+import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
+import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
 import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { asked, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
-/** What the owner of a process finds in the file that it named. */
+/** Reads the bootstrap secret from its file. */
 function secretOf({ opened }: WriteServer): string {
   return readFileSync(opened.writeSide?.firstKey?.file ?? '', 'utf8').trim();
 }
@@ -27,7 +31,7 @@ describeOnEngines('identity', (stores) => {
     await Promise.all(servers.splice(0).map(({ opened }) => opened.dispose()));
   });
 
-  it('comes from the key, and from nothing that a client says', async () => {
+  it('comes from the API key, not from request headers', async () => {
     const { ask } = await start(await stores.next());
     const { body } = await ask(tomKey, 'GET', '/me', undefined, {
       headers: { 'x-proxbox-actor': 'mira' },
@@ -41,7 +45,7 @@ describeOnEngines('identity', (stores) => {
     assert.equal((await ask(null, 'GET', '/me')).status, 401);
   });
 
-  it('of who decides on a deletion is no more than that of the key, whatever else the request names', async () => {
+  it('of an approver cannot be overridden by headers, body or query', async () => {
     const { ask, opened } = await start(await stores.next());
     await ask(miraKey, 'PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
@@ -65,7 +69,7 @@ describeOnEngines('identity', (stores) => {
     assert.equal((await deletions.find(filed!.id))?.state, 'pending');
   });
 
-  it('lets only an administrator see, make, rotate and revoke keys', async () => {
+  it('lets only an administrator list, create, rotate and revoke keys', async () => {
     const { ask } = await start(await stores.next());
     const id = '0123456789ab';
     for (const [method, url] of [
@@ -80,7 +84,7 @@ describeOnEngines('identity', (stores) => {
     }
   });
 
-  it('lives from being made to being revoked, which ends it at once and in every process', async () => {
+  it('is valid from creation until revocation, across all processes', async () => {
     const place = await stores.next();
     const [one, two] = [await start(place), await start(place)];
     const made = await one.ask(miraKey, 'POST', '/auth/keys', {
@@ -101,7 +105,7 @@ describeOnEngines('identity', (stores) => {
 
     assert.equal((await one.ask(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 204);
     assert.equal((await one.ask(rotated, 'GET', '/me')).status, 401);
-    // The other process has not looked yet; a request that would change something does not get through all the same.
+    // The other process has not reloaded its keys yet, but it still rejects writes.
     assert.equal((await two.ask(rotated, 'POST', '/intent/plan', { cluster: 'lab', diffs: [] })).status, 401);
     while ((await two.ask(rotated, 'GET', '/me')).status !== 401) await stores.clock.advance(2_000);
     assert.equal((await one.ask(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 409);
@@ -109,7 +113,7 @@ describeOnEngines('identity', (stores) => {
     assert.equal((await one.ask(miraKey, 'DELETE', '/auth/keys/..%2f')).status, 422);
   });
 
-  it('remembers who was shown a key last', async () => {
+  it('records who issued or last rotated a key', async () => {
     const { ask, opened } = await start(await stores.next());
     const made = await ask(miraKey, 'POST', '/auth/keys', { actor: 'anna', permissions: ['view'] });
     const { raw_key: first, id } = made.body as { raw_key: string; id: string };
@@ -120,7 +124,7 @@ describeOnEngines('identity', (stores) => {
     assert.equal((await ring?.verify(rotated.body.raw_key as string, true))?.madeBy, 'tom');
   });
 
-  it('remembers who had a key in hand, when it rotates itself and when the clock goes back', async () => {
+  it('traces issuers through self-rotation and a clock that was set back', async () => {
     const { opened } = await start(await stores.next());
     const { keys } = opened.writeSide!.store;
     const as = (actor: string) => ({ actor, keyId: null });
@@ -137,7 +141,7 @@ describeOnEngines('identity', (stores) => {
     assert.deepEqual(makersOf(bob, await keys.list()), ['zed', 'max']);
   });
 
-  it('ends when its time is over', async () => {
+  it('expires with its key', async () => {
     const { ask } = await start(await stores.next());
     const made = await ask(miraKey, 'POST', '/auth/keys', {
       actor: 'guest',
@@ -150,7 +154,7 @@ describeOnEngines('identity', (stores) => {
     assert.equal((await ask(key, 'GET', '/me')).status, 401);
   });
 
-  it('refuses keys for nobody, for nothing and with what it does not know', async () => {
+  it('rejects keys with an invalid actor, invalid permissions or unknown fields', async () => {
     const { ask } = await start(await stores.next());
     for (const body of [
       { actor: '', permissions: ['view'] },
@@ -167,7 +171,7 @@ describeOnEngines('identity', (stores) => {
       assert.equal((await ask(miraKey, 'POST', '/auth/keys', body)).status, 422, JSON.stringify(body));
   });
 
-  it('is bootstrapped once, by one of many who try at the same time', async () => {
+  it('is bootstrapped only once under concurrent attempts', async () => {
     const place = await stores.next();
     const both = [await start(place, { apiKeys: [] }), await start(place, { apiKeys: [] })];
     const [one] = both;
@@ -217,7 +221,7 @@ describeOnEngines('identity', (stores) => {
     });
   });
 
-  it('removes the secret for the first key once the command line has made that key', async () => {
+  it('removes the bootstrap secret once the command line has created the first key', async () => {
     const place = await stores.next();
     const { writeSide } = (await start(place, { apiKeys: [] })).opened;
     const file = writeSide?.firstKey?.file ?? '';
@@ -228,7 +232,7 @@ describeOnEngines('identity', (stores) => {
     assert.ok(!existsSync(path.dirname(file)));
   });
 
-  it('is bootstrapped only by who can read what the process wrote for its owner', async () => {
+  it('is bootstrapped only with the secret from the owner-only file', async () => {
     const server = await start(await stores.next(), { apiKeys: [] });
     const file = server.opened.writeSide?.firstKey?.file ?? '';
     assert.equal(statSync(file).mode & 0o077, 0);
@@ -237,7 +241,7 @@ describeOnEngines('identity', (stores) => {
     for (const secret of [{}, { bootstrap_secret: '' }, { bootstrap_secret: 'guessed' }]) {
       const reply = await server.ask(null, 'POST', '/auth/register-key', { api_key, ...secret });
       assert.equal(reply.status, 403);
-      assert.match(String(reply.body.detail), /keys bootstrap/);
+      assert.match(String(reply.body.detail), messagePattern(apiKeyMessages.bootstrapSecretRequired));
     }
     assert.equal((await server.ask(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, true);
     const body = { api_key, bootstrap_secret: secretOf(server) };
@@ -252,21 +256,21 @@ describeOnEngines('identity', (stores) => {
       api_key: 'a-key-that-somebody-chose-far-away',
     });
     assert.equal(reply.status, 403);
-    assert.match(String(reply.body.detail), /keys bootstrap/);
+    assert.match(String(reply.body.detail), messagePattern(apiKeyMessages.bootstrapSecretRequired));
     assert.equal((await ask(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, true);
   });
 
-  it('is managed from the command line as well', async () => {
+  it('can be managed from the command line', async () => {
     const store = await stores.fresh();
     const warnings: string[] = [];
     const run = (...args: string[]): Promise<string> =>
       readKeysCommand([...args, '--config', 'x'])!.run(store, stores.clock.now(), (text) => {
         warnings.push(text);
       });
-    assert.match(await run('list'), /no key yet/);
+    assert.match(await run('list'), messagePattern(cliMessages.noKeys));
     const first = (await run('bootstrap', '--actor', 'mira')).trim();
     assert.match(first, /^pbx_[0-9a-f]{12}_/);
-    await assert.rejects(run('bootstrap', '--actor', 'eve'), /already/);
+    await assert.rejects(run('bootstrap', '--actor', 'eve'), { code: 'bootstrap_consumed' });
     const second = (await run('create', '--actor', 'tom', '--permissions', 'view, admin')).trim();
     const id = second.split('_')[1]!;
     assert.deepEqual(warnings, []);
@@ -277,30 +281,35 @@ describeOnEngines('identity', (stores) => {
     const list = await run('list');
     assert.match(list, new RegExp(`${id} {2}revoked`));
     assert.equal(list.includes(first), false);
-    await assert.rejects(run('revoke', '--id', first.split('_')[1]!), /last active/);
+    await assert.rejects(run('revoke', '--id', first.split('_')[1]!), {
+      code: 'last_active_api_key_required',
+    });
     await run('revoke', '--id', first.split('_')[1]!, '--even-last');
     assert.equal((await store.audit.verify()).intact, true);
   });
 });
 
 describe('aggregator keys', () => {
-  it('says what is wrong with its arguments before it opens anything', () => {
+  it('validates its arguments before opening the store', () => {
     for (const [args, expected] of [
-      [[], /expected one of/],
-      [['list'], /--config FILE is required/],
-      [['steal', '--config', 'x'], /none of list/],
-      [['create', '--config', 'x'], /--actor NAME/],
-      [['create', '--config', 'x', '--actor', 'a'], /--permissions/],
-      [['create', '--config', 'x', '--actor', 'a', '--permissions', 'root'], /--permissions/],
-      [['rotate', '--config', 'x'], /--id ID/],
+      [[], messagePattern(cliMessages.actionRequired)],
+      [['list'], messagePattern(cliMessages.configRequired)],
+      [['steal', '--config', 'x'], messagePattern(cliMessages.unknownAction, { action: 'steal' })],
+      [['create', '--config', 'x'], messagePattern(cliMessages.actorRequired)],
+      [['create', '--config', 'x', '--actor', 'a'], messagePattern(cliMessages.invalidPermissions)],
+      [
+        ['create', '--config', 'x', '--actor', 'a', '--permissions', 'root'],
+        messagePattern(cliMessages.invalidPermissions),
+      ],
+      [['rotate', '--config', 'x'], messagePattern(cliMessages.idRequired)],
       [
         ['create', '--config', 'x', '--actor', 'a', '--permissions', 'view', '--expires-in-days', '0'],
-        /from 1 to 3650/,
+        messagePattern(cliMessages.invalidExpiry),
       ],
     ] as const)
       assert.throws(
         () => readKeysCommand(args),
-        (error: Error) => error instanceof KeysUsageError && expected.test(error.message),
+        (error: Error) => error instanceof UsageError && expected.test(error.message),
       );
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import type { DeletionRecord } from '../../src/aggregator/store/deletionRepository.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { asked, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
@@ -53,19 +54,19 @@ const item: RunItemRecord = {
   sent_json: null,
 };
 
-/** The first run of a store, as it is read. */
+/** Returns the first run of a store as the repository reads it. */
 function stored(made: RunRecord, only: RunItemRecord): object {
   return { run: { ...made, id: 1, version: 0 }, items: [only] };
 }
 
-/** The run as somebody knows it who worked on it. */
+/** Identifies the run under a lease owner. */
 const owned = (owner: string) => ({ run_uuid: 'r-1', lease_owner: owner });
 
 const planned = { name: 'plan_summary', data_json: '{}' } as const;
 const done = { name: 'done', data_json: '{}' } as const;
 
-describeOnEngines('records of the intent path', (stores) => {
-  it('are told again as they were written', async () => {
+describeOnEngines('the plan, run and approval repositories', (stores) => {
+  it('return records as they were written', async () => {
     const place = await stores.next();
     const { plans, runs, deletions } = await stores.open(place);
     const plan = {
@@ -115,7 +116,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual([await reasonAfter(10 * day), await reasonAfter(10 * day + 1)], [null, 'too long']);
   });
 
-  it('of runs outlive the step that gave them journal entries', async () => {
+  it('keep runs through the migration that added journal entries', async () => {
     const place = await stores.next();
     const before = await stores.open(place);
     await before.runs.create(run(), [item], planned);
@@ -125,7 +126,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual(await after.runs.find('r-1'), stored(run(without), { ...item, ...without }));
   });
 
-  it('renew a plan that is made again, and forget it a day after its end behind a hundred newer ones: the clock may be wrong', async () => {
+  it('renew a repeated plan, and delete an expired plan only after a day and 100 newer plans', async () => {
     const { plans } = await stores.fresh();
     const plan = {
       plan_hash: 'old',
@@ -150,7 +151,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.notEqual(await plans.find('new'), undefined);
   });
 
-  it('hold a run once, however many make it at the same time', async () => {
+  it('create a run once under concurrent attempts', async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     const made = await Promise.all(
@@ -160,7 +161,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.equal((await processes[0]!.runs.find('r-1'))?.items.length, 1);
   });
 
-  it('let only the owner of a run write to it, and one other take it over when its lease ended', async () => {
+  it('let only the owner write to a run, and one process take it over after the lease expires', async () => {
     const place = await stores.next();
     const one = await stores.open(place);
     const two = await stores.open(place);
@@ -186,10 +187,10 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual([ended.state, ended.overall, ended.ended_at_ms], ['done', 'failed', 7_000]);
     assert.deepEqual(await two.runs.abandoned(99_000), []);
     const events = (await two.runs.events('r-1', 0)).map(({ name }) => name);
-    assert.deepEqual(events, ['plan_summary', 'apply_progress', 'done'], 'what was refused told nothing');
+    assert.deepEqual(events, ['plan_summary', 'apply_progress', 'done'], 'rejected writes add no events');
   });
 
-  it('keep an item as it ended, whoever writes it again', async () => {
+  it('never overwrite a finished item', async () => {
     const { runs } = await stores.fresh();
     await runs.create(run(), [item], planned);
     const event = { name: 'apply_progress' as const, data_json: '{}' };
@@ -200,7 +201,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.equal((await runs.events('r-1', 1)).length, 1);
   });
 
-  it('number the events of a run without gap or repetition, whoever adds them', async () => {
+  it("number a run's events consecutively across processes", async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     await processes[0]!.runs.create(run(), [item], planned);
@@ -246,7 +247,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual(await uuids({ limit: 9, cluster: 'prod' }), ['r-2', 'r-0']);
   });
 
-  it('hold at most one open deletion request per guest', async () => {
+  it('allow at most one open deletion request per guest', async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     const filed = await Promise.all(
@@ -263,7 +264,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.notEqual(await deletions.create(request(), asked), null);
   });
 
-  it('let exactly one of many take a deletion request', async () => {
+  it('let exactly one process claim a deletion request', async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     const seen = (await processes[0]!.deletions.create(request({ state: 'approved' }), asked))!;
@@ -286,7 +287,7 @@ describeOnEngines('records of the intent path', (stores) => {
     );
   });
 
-  it('lose a snapshot that cannot be read, and nothing else', async () => {
+  it('still list a request whose recorded guest state is unreadable', async () => {
     const { deletions, db } = await stores.fresh();
     for (const vmid of [401, 402, 403]) await deletions.create(request({ vmid }), asked);
     await sql`update deletion_requests set snapshot_json = '{"vmid":' where vmid = 401`.execute(db);
@@ -295,11 +296,11 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual(listed.map(({ vmid }) => vmid).sort(), [401, 402, 403]);
     const [bad] = listed.filter(({ vmid }) => vmid === 401);
     assert.deepEqual([bad?.snapshot.config, bad?.snapshot.identity], [{}, null]);
-    assert.match(bad?.snapshot.ha[0]?.message ?? '', /cannot be read/);
+    assert.equal(bad?.snapshot.ha[0]?.message, storeMessages.unreadableGuestRecord());
     assert.notEqual(await deletions.change(bad!, { state: 'rejected' }), null);
   });
 
-  it('tell of requests that are over whose mark is not known to be off', async () => {
+  it('list closed requests whose guest may still be tagged', async () => {
     const { deletions } = await stores.fresh();
     for (const [index, tagged] of ([1, null, 0] as const).entries())
       await deletions.create(request({ vmid: 200 + index, state: 'rejected', tagged }), asked);
@@ -308,7 +309,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual((await deletions.marked()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
   });
 
-  it('tell what ran out of time and what was left behind', async () => {
+  it('list expired and abandoned requests', async () => {
     const { deletions } = await stores.fresh();
     const pending = (await deletions.create(request({ expires_at_ms: 10 }), asked))!;
     const running = (await deletions.create(

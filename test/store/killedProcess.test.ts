@@ -35,7 +35,7 @@ describe('an aggregator that is killed', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** A second aggregator over the same store in a process of its own. */
+  /** Starts a second aggregator with the same store in a child process. */
   const startProcess = async (): Promise<{ url: string; child: ChildProcess }> => {
     const file = path.join(folder, 'config.json');
     writeFileSync(
@@ -82,7 +82,7 @@ describe('an aggregator that is killed', () => {
       () => 'killed',
     );
 
-  /** Kills a process the moment its nth request arrives at Proxmox that begins so. */
+  /** Kills a process when Proxmox receives the nth request with this prefix. */
   const killAt = (child: ChildProcess, begin: string, nth: number): Promise<void> => {
     const log = service.simulator.requests.get('lab');
     assert.ok(log);
@@ -100,7 +100,7 @@ describe('an aggregator that is killed', () => {
     });
   };
 
-  /** Nobody works on anything any more: what is under way is taken up by the process of the test. */
+  /** Expires the leases of other processes, so that the test's aggregator recovers their work. */
   const takeUp = async (): Promise<void> => {
     const { store, intent } = service.opened[0]!.writeSide!;
     await store.db
@@ -113,14 +113,14 @@ describe('an aggregator that is killed', () => {
   };
 
   const moments = [
-    ['that looks at the guest', 'GET', 3],
-    ['that looks once more, after the claim', 'GET', 10],
-    ['that destroys', 'DELETE', 1],
-    ['that asks how the task goes', 'GET /nodes/{node}/tasks/{upid}/status', 1],
+    ['that reads the guest', 'GET', 3],
+    ['that reads it again after the claim', 'GET', 10],
+    ['that destroys it', 'DELETE', 1],
+    ['that polls the task', 'GET /nodes/{node}/tasks/{upid}/status', 1],
   ] as const;
   for (const [what, begin, nth] of moments)
-    it(`at the request ${what} leaves a guest destroyed once or not at all, and a record that says which`, async () => {
-      // The task outlives the process that asked for it.
+    it(`during the request ${what} destroys the guest at most once and records the outcome`, async () => {
+      // The task outlives the process that started it.
       await service.admin('/tasks/fault', { kind: 'slow', type: 'qmdestroy', factor: 100 });
       const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
         ...target,
@@ -137,11 +137,11 @@ describe('an aggregator that is killed', () => {
           await takeUp();
           return (await service.ask('tom', 'GET', route)).body as unknown as DeletionRequest;
         },
-        // An approved one that names who ordered it goes on by itself.
+        // An approved request whose execution was requested continues automatically.
         ({ state, executed_at: orderedS }) =>
           !['executing', orderedS === null ? '' : 'approved'].includes(state),
       );
-      // It also takes the mark off a guest that was spared, with an entry of its own in the journal.
+      // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
       await service.opened[0]!.writeSide!.intent.keeper.settled();
       const isGone = service.guest(105) === undefined;
       assert.equal(service.destroys(), isGone ? 1 : 0);

@@ -3,11 +3,13 @@ import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { openStore } from '../../src/aggregator/store/openStore.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { nullLogger } from '../../src/base/logger.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { startWriteServer } from './support/writeServer.ts';
 
-describeOnEngines('a place without a store', (stores) => {
+describeOnEngines('a missing store', (stores) => {
   const warningsOf = async (place: ResolvedStore): Promise<string[]> => {
     const warnings: string[] = [];
     const logger = {
@@ -18,23 +20,23 @@ describeOnEngines('a place without a store', (stores) => {
     return warnings;
   };
 
-  it('gets a new one, which the log says once', async () => {
+  it('is created with one warning', async () => {
     const place = await stores.next();
     const [warning, ...others] = await warningsOf(place);
-    assert.match(warning ?? '', /^made a new store, without keys, requests and journal/);
+    assert.match(warning ?? '', messagePattern(storeMessages.logCreated));
     assert.ok(place.kind === 'postgres' || warning?.includes(place.file));
     assert.deepEqual([others, await warningsOf(place)], [[], []]);
   });
 
-  it('is refused, and stays as it is, where a store must exist', async () => {
+  it('is not created if mustExist is set', async () => {
     const place = await stores.next();
-    await assert.rejects(warningsOf({ ...place, mustExist: true }), /^StoreError|there is no store at /);
+    await assert.rejects(warningsOf({ ...place, mustExist: true }), messagePattern(storeMessages.missing));
     assert.ok(place.kind === 'postgres' || !existsSync(place.file));
     await warningsOf(place);
     assert.deepEqual(await warningsOf({ ...place, mustExist: true }), []);
   });
 
-  it('has the secret for the first key beside it when it is a file', async () => {
+  it('has the bootstrap secret next to it with SQLite', async () => {
     const place = await stores.next();
     const server = await startWriteServer(place, stores.clock, { apiKeys: [] });
     const file = server.opened.writeSide?.firstKey?.file ?? '';

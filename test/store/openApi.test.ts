@@ -32,7 +32,7 @@ describe('the OpenAPI document of an aggregator with a store', () => {
       .map(Number)
       .filter((status) => status < 300);
 
-  it('names the status codes that the routes answer with', async () => {
+  it('lists the status codes that the routes return', async () => {
     const created = await server.ask(miraKey, 'POST', '/auth/keys', { actor: 'tom', permissions: ['view'] });
     assert.deepEqual(successes('post', '/auth/keys'), [created.status]);
     const revoked = await server.ask(miraKey, 'DELETE', `/auth/keys/${created.body.id}`);

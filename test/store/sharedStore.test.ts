@@ -12,7 +12,7 @@ const run = {
 };
 const isOver = ({ state }: DeletionRequest): boolean => !['approved', 'executing'].includes(state);
 
-describe('several aggregators over one PostgreSQL', () => {
+describe('several aggregators with one PostgreSQL database', () => {
   let postgres: PostgresServer;
   let store: ResolvedStore;
   let service: IntentService;
@@ -44,7 +44,7 @@ describe('several aggregators over one PostgreSQL', () => {
   const read = async (id: number): Promise<DeletionRequest> =>
     (await service.ask('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
 
-  it('execute a request once, however many ask both of them at the same time', async () => {
+  it('execute a request once under concurrent attempts', async () => {
     const id = await approved();
     const answers = await Promise.all(
       Array.from({ length: 8 }, (_, index) =>
@@ -60,7 +60,7 @@ describe('several aggregators over one PostgreSQL', () => {
     assert.equal((await service.ask('mira', 'GET', '/audit/verify', undefined, 1)).body.intact, true);
   });
 
-  it('approve a request once when two people decide at the same time on two of them', async () => {
+  it('resolve a concurrent approval and rejection consistently', async () => {
     const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
@@ -74,10 +74,10 @@ describe('several aggregators over one PostgreSQL', () => {
     assert.ok(state === 'approved' || state === 'rejected', state);
     const statuses = [approve.status, reject.status];
     assert.ok(statuses.includes(200), `${approve.text}\n${reject.text}`);
-    if (state === 'approved') assert.notEqual(reject.status, 200, 'a rejection that was confirmed holds');
+    if (state === 'approved') assert.notEqual(reject.status, 200, 'a confirmed rejection is final');
   });
 
-  it('apply a run once when both are asked for it', async () => {
+  it('apply a run once when both receive it', async () => {
     const answers = await Promise.all(
       Array.from({ length: 6 }, (_, index) =>
         service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run, index % 2),
@@ -101,7 +101,7 @@ describe('several aggregators over one PostgreSQL', () => {
       aheadMs = [0, 10 * 60_000];
     });
 
-    it('tell consoles the same time, which stands in what they wrote as well', async () => {
+    it('use the same time in responses and stored records', async () => {
       const times = await Promise.all(
         [0, 1].flatMap((process) => [
           service
@@ -115,7 +115,7 @@ describe('several aggregators over one PostgreSQL', () => {
       assert.ok(Math.max(...times) - Math.min(...times) < 60_000, times.join(', '));
     });
 
-    it('leave alone what the slow one is at work on', async () => {
+    it('do not take over a run from the machine with the slow clock', async () => {
       await service.admin('/tasks/fault', { kind: 'slow', type: 'qmcreate', factor: 40 });
       const read = () => service.ask('tom', 'GET', '/intent/runs/run-1', undefined, 1);
       const started = await service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run);

@@ -4,12 +4,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { sql } from 'kysely';
 import { openStore } from '../../src/aggregator/store/openStore.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 describeOnEngines('store', (stores) => {
-  it('keeps what was written when it is opened again', async () => {
+  it('keeps its data when it is reopened', async () => {
     const place = await stores.next();
     const first = await stores.open(place);
     await first.settings.change({ intent_deletion_request_ttl_days: 3 }, { actor: 'anna', keyId: null });
@@ -25,14 +27,14 @@ describeOnEngines('store', (stores) => {
     for (const { settings } of opened) assert.equal((await settings.read()).netbox_to_proxmox_enabled, false);
   });
 
-  it('refuses tables of a newer version and leaves them alone', async () => {
+  it('rejects the schema of a newer version', async () => {
     const place = await stores.next();
     const { db } = await stores.open(place);
     await sql`insert into kysely_migration (name, timestamp) values ('999Later', '2030-01-01')`.execute(db);
-    await assert.rejects(stores.open(place), /newer version/);
+    await assert.rejects(stores.open(place), messagePattern(storeMessages.newerVersion));
   });
 
-  it('gives back numbers as numbers', async () => {
+  it('returns numbers as numbers', async () => {
     const { db } = await stores.fresh();
     const value = Date.UTC(2100, 0, 1);
     await db
@@ -57,25 +59,31 @@ describe('a store that cannot be opened', () => {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('names the file that is no store', async () => {
+  it('names the file that is not a database', async () => {
     const file = path.join(folder, 'proxbox-no-store');
     writeFileSync(file, 'this is not a database, whatever its name says '.repeat(100));
     await assert.rejects(openStore({ kind: 'sqlite', file }, options), (error: Error) => {
-      assert.match(error.message, /proxbox-no-store cannot be opened/);
+      assert.match(error.message, messagePattern(storeMessages.sqliteFailed, { file }));
       return true;
     });
   });
 
-  it('names the PostgreSQL server that does not answer, without the password', async () => {
+  it('names the unreachable PostgreSQL server without the password', async () => {
     const url = 'postgres://user:hunter2@127.0.0.1:1/proxbox';
     await assert.rejects(openStore({ kind: 'postgres', url }, options), (error: Error) => {
-      assert.match(error.message, /127\.0\.0\.1:1\/proxbox cannot be used \(ECONNREFUSED\)/);
+      assert.match(
+        error.message,
+        messagePattern(storeMessages.postgresFailed, {
+          location: '127.0.0.1:1/proxbox',
+          reason: 'ECONNREFUSED',
+        }),
+      );
       assert.doesNotMatch(error.message, /hunter2/);
       return true;
     });
   });
 
-  it('keeps the file to its owner', async () => {
+  it('makes the file accessible only to its owner', async () => {
     const file = path.join(folder, 'own', 'store.db');
     const store = await openStore({ kind: 'sqlite', file }, options);
     assert.equal(statSync(file).mode & 0o777, 0o600);

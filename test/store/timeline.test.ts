@@ -44,7 +44,7 @@ const withPve3 = (isThere: boolean) =>
   });
 
 describeOnEngines('timeline', (stores) => {
-  it('keeps events and what they are compared with when it is opened again', async () => {
+  it('keeps events and last states when it is reopened', async () => {
     const place = await stores.next();
     const first = await stores.open(place);
     const fleet = new RecordedFleet(first.history, stores.clock);
@@ -64,7 +64,7 @@ describeOnEngines('timeline', (stores) => {
     await again.recorder.dispose();
   });
 
-  it('writes what several aggregators see at the same time once', async () => {
+  it('writes a change once when several aggregators observe it', async () => {
     const place = await stores.next();
     const opened = [await stores.open(place), await stores.open(place), await stores.open(place)];
     const lanes = Array.from({ length: 40 }, (_, index) => `node:n${index}`);
@@ -94,7 +94,7 @@ describeOnEngines('timeline', (stores) => {
     assert.equal(new Set(events.map(({ id }) => id)).size, events.length);
   });
 
-  it('lets an older sight give way, and tells who asks what is stored', async () => {
+  it('skips an older observation and returns the stored state', async () => {
     const { history } = await stores.fresh();
     await history.apply('prod', [move('quorum', 'quorate', baseMs, { isSilent: true })]);
     await history.apply('prod', [
@@ -109,13 +109,13 @@ describeOnEngines('timeline', (stores) => {
     ]);
   });
 
-  it('gives pages that neither repeat nor leave out, and filters them', async () => {
+  it('pages without duplicates or gaps, and filters events', async () => {
     const { history } = await stores.fresh();
     for (const cluster of ['lab', 'prod']) {
       await history.apply(
         cluster,
         Array.from({ length: 25 }, (_, index) =>
-          // Five events a moment: a page may end in the middle of one.
+          // Five events share each timestamp, so a page can end among them.
           move(`vm:${100 + index}`, 'started', baseMs + Math.floor(index / 5), {
             kind: index % 2 === 0 ? 'service' : 'guest',
             vmid: 100 + index,
@@ -143,7 +143,7 @@ describeOnEngines('timeline', (stores) => {
     assert.equal(await count({ sinceMs: baseMs + 1, untilMs: baseMs + 2 }), 20);
   });
 
-  it('keeps a task once and adds its end', async () => {
+  it('stores a task once and adds its result', async () => {
     const { history } = await stores.fresh();
     await history.saveTasks('prod', [task(1), task(2)]);
     await history.saveTasks('prod', [task(1, { endMs: baseMs + 99, status: 'OK' }), task(2)]);
@@ -162,7 +162,7 @@ describeOnEngines('timeline', (stores) => {
     );
   });
 
-  it('removes what is too old and what is too much, and says from when on it is complete', async () => {
+  it('prunes by age and count, and reports since when it is complete', async () => {
     const { history } = await stores.fresh();
     await history.apply('prod', [
       move('began', 'read', baseMs, { isSilent: true }),
@@ -182,12 +182,12 @@ describeOnEngines('timeline', (stores) => {
       [19, 18, 17, 16],
     );
     assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 16 }]);
-    // What was removed does not come back with the next list of tasks.
+    // A pruned task is not restored by the next task list.
     await history.saveTasks('prod', [task(3, { startMs: baseMs + 3 })]);
     assert.equal((await history.page({}, null, 100)).events.length, 4);
   });
 
-  it('begins the record of a large cluster at once', async () => {
+  it('stores the baseline of a large cluster in one call', async () => {
     const { history } = await stores.fresh();
     const moves = Array.from({ length: 5_000 }, (_, index) =>
       move(`vm:${100 + index}`, 'started', baseMs, { isSilent: true }),

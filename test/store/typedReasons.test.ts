@@ -5,8 +5,8 @@ import { describeOnEngines } from './support/engines.ts';
 const secret = '4b2f7c11-0d5e-4f7a-9a6e-2f1c7b9e8d33';
 const ownKey = 'a-key-of-the-configuration-of-32-letters';
 
-describeOnEngines('a reason that somebody typed', (stores) => {
-  it('is stored without the secrets in it', async () => {
+describeOnEngines('a user-entered reason', (stores) => {
+  it('is stored without its secrets', async () => {
     const { deletions } = await stores.fresh([ownKey]);
     const reason = `gone, see ops@pve!console=${secret} and ${ownKey}`;
     const filed = await deletions.create(request({ reason }), { ...asked, note: reason });

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
+import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, viewerKey, type WriteServer } from './support/writeServer.ts';
 
-describeOnEngines('the write side', (stores) => {
+describeOnEngines('write access', (stores) => {
   let server: WriteServer;
   beforeEach(async () => {
     server = await startWriteServer(await stores.next(), stores.clock);
   });
   afterEach(() => server.opened.dispose());
 
-  it('is off until it is switched on, for every cluster by itself', async () => {
+  it('is disabled until it is enabled globally and per cluster', async () => {
     const { ask } = server;
     const { body } = await ask(viewerKey, 'GET', '/intent/settings');
     assert.equal(body.netbox_to_proxmox_enabled, false);
@@ -31,7 +33,7 @@ describeOnEngines('the write side', (stores) => {
     assert.deepEqual([closed.status, closed.body.reason], [403, 'endpoint_writes_disabled']);
   });
 
-  it('is off for a cluster again as soon as it is switched off there', async () => {
+  it('ends as soon as it is disabled for a cluster', async () => {
     const { ask } = server;
     const reasonWhen = async (isOn: boolean): Promise<unknown> => {
       await ask(miraKey, 'PATCH', '/intent/settings', {
@@ -42,11 +44,11 @@ describeOnEngines('the write side', (stores) => {
       const apply = { run_uuid: 'r-1', diffs: [{ op: 'delete', kind: 'qemu', payload: { vmid: 105 } }] };
       return (await ask(miraKey, 'POST', '/intent/apply?cluster=lab', apply)).body.reason;
     };
-    assert.equal(await reasonWhen(true), 'cluster_unreachable', 'it gets as far as the cluster');
+    assert.equal(await reasonWhen(true), 'cluster_unreachable', 'the request reaches the cluster');
     assert.equal(await reasonWhen(false), 'endpoint_writes_disabled');
   });
 
-  it('takes the typed phrase and nothing that is like it', async () => {
+  it('requires the exact confirmation phrase', async () => {
     const { ask } = server;
     for (const typed of [undefined, '', 'yes', ` ${writesPhrase}`, writesPhrase.toUpperCase()]) {
       const reply = await ask(miraKey, 'PATCH', '/intent/settings', {
@@ -70,7 +72,7 @@ describeOnEngines('the write side', (stores) => {
     );
   });
 
-  it('cannot be switched on by writing the switch into the store', async () => {
+  it('cannot be enabled by writing only the flag to the store', async () => {
     const { store } = server.opened.writeSide!;
     await store.db
       .insertInto('settings')
@@ -79,7 +81,7 @@ describeOnEngines('the write side', (stores) => {
     assert.equal((await store.settings.read()).netbox_to_proxmox_enabled, false);
   });
 
-  it('refuses settings and clusters that it does not know, with their place', async () => {
+  it('rejects unknown settings and clusters by name', async () => {
     const { ask } = server;
     const unknown = await ask(miraKey, 'PATCH', '/intent/settings', { allow_everything: true });
     assert.equal(unknown.status, 422);
@@ -88,14 +90,17 @@ describeOnEngines('the write side', (stores) => {
       endpoints: [{ cluster: 'elsewhere', allow_writes: true }],
     });
     assert.equal(cluster.status, 422);
-    assert.match(cluster.text, /no cluster elsewhere; it has lab/);
+    assert.match(
+      cluster.text,
+      messagePattern(apiErrorMessages.unknownClusterInSettings, { cluster: 'elsewhere', clusters: 'lab' }),
+    );
     assert.equal(
       (await ask(miraKey, 'PATCH', '/intent/settings', { intent_deletion_request_ttl_days: 0 })).status,
       422,
     );
   });
 
-  it('has neither a raw proxy nor any way to delete on Proxmox', async () => {
+  it('offers neither a raw proxy nor a direct way to delete in Proxmox', async () => {
     const { ask } = server;
     for (const url of [
       '/proxmox/nodes/pve1/qemu/105',
@@ -110,7 +115,7 @@ describeOnEngines('the write side', (stores) => {
     }
   });
 
-  it('stops when the journal cannot be written, with nothing done', async () => {
+  it('changes nothing if the journal cannot be written', async () => {
     const { ask, opened } = server;
     const { db, dialect } = opened.writeSide!.store;
     await db.schema.alterTable('audit').renameTo('audit_gone').execute();

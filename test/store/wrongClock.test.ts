@@ -5,8 +5,8 @@ import { notContinued } from './support/notContinued.ts';
 
 const dayMs = 24 * 3_600_000;
 
-describeOnEngines('a lease of a process that died before the clock went back by a day', (stores) => {
-  it('is over at once, and one that is in force is not', async () => {
+describeOnEngines('the lease of a process that died before the clock was set back by a day', (stores) => {
+  it('expires immediately, unlike a valid lease', async () => {
     const { runs, deletions } = await stores.fresh();
     const nowMs = stores.clock.now();
     const begin = (uuid: string, leaseUntilMs: number) =>

@@ -1,5 +1,4 @@
 import { userInfo } from 'node:os';
-import { parseArgs } from 'node:util';
 import {
   actorSchema,
   noteOnPermissions,
@@ -9,32 +8,17 @@ import {
 import { serverActorSuffix } from '../changes/intentActor.ts';
 import { isUsable, type KeyChanger, type StoredKey } from '../identity/keyRepository.ts';
 import type { Store } from '../store/store.ts';
+import { cliHelpMessages } from './cliHelpMessages.ts';
+import { cliMessages } from './cliMessages.ts';
+import { createCommand, helpSection, parseOptions, UsageError } from './commandLine.ts';
 
-/** What is wrong with the arguments of `keys`, for the person who typed them. */
-export class KeysUsageError extends Error {}
-
-export const keysUsage = `Usage: proxbox-aggregator keys list --config FILE
-       proxbox-aggregator keys bootstrap --config FILE --actor NAME [--permissions LIST] [--label TEXT]
-       proxbox-aggregator keys create --config FILE --actor NAME --permissions LIST [--label TEXT] [--expires-in-days N]
-       proxbox-aggregator keys rotate --config FILE --id ID
-       proxbox-aggregator keys revoke --config FILE --id ID [--even-last]
-
-  bootstrap   makes the very first key (default: view,admin); works once
-  create      makes another; a key is printed once and stored nowhere
-  rotate      gives a key a new secret; the old one is void at once
-  revoke      voids a key for good; --even-last voids the last one that manages keys, too
-
-Permissions: ${permissions.join(', ')}
-Every key needs view; the others are of no use without it.
-`;
-
-/** Arguments of `keys`, checked. */
+/** A validated `aggregator keys` command. */
 export interface KeysCommand {
   readonly config: string;
   /**
-   * Returns the text for standard output.
+   * Runs the command and returns the text for standard output.
    *
-   * @param warn takes notes for standard error.
+   * @param warn receives warnings for standard error.
    * @throws KeyRefusal
    */
   run(store: Pick<Store, 'keys'>, nowMs: number, warn: (text: string) => void): Promise<string>;
@@ -42,56 +26,58 @@ export interface KeysCommand {
 
 const dayMs = 24 * 3600_000;
 
+const actions = ['list', 'bootstrap', 'create', 'rotate', 'revoke'] as const;
+
+interface KeysOptions {
+  readonly config?: string;
+  readonly actor?: string;
+  readonly permissions?: string;
+  readonly label?: string;
+  readonly expiresInDays?: string;
+  readonly id?: string;
+  readonly evenLast?: true;
+}
+
 /**
- * Reads what follows `aggregator keys`.
+ * Parses the arguments after `aggregator keys`. Returns `null` if the help was printed.
  *
- * @throws KeysUsageError
+ * @throws UsageError
  */
 export function readKeysCommand(args: readonly string[]): KeysCommand | null {
-  const { values, positionals } = parse(args);
-  const [verb, ...rest] = positionals;
-  if (values.help === true) return null;
-  if (verb === undefined || rest.length > 0)
-    throw new KeysUsageError('expected one of list, bootstrap, create, rotate, revoke');
-  if (values.config === undefined) throw new KeysUsageError('--config FILE is required');
-  return { config: values.config, run: actionOf(verb, values) };
+  const help = cliHelpMessages;
+  const actionHelp = Object.fromEntries(actions.map((action) => [action, help[action]()]));
+  const command = createCommand('proxbox-aggregator keys', help.keys())
+    .usage('ACTION --config FILE [options]')
+    .argument('[ACTION]', help.action())
+    .option('--config <FILE>', help.config())
+    .option('--actor <NAME>', help.actor())
+    .option('--permissions <LIST>', help.permissions())
+    .option('--label <TEXT>', help.label())
+    .option('--expires-in-days <N>', help.expiresInDays())
+    .option('--id <ID>', help.id())
+    .option('--even-last', help.evenLast())
+    .addHelpText('after', helpSection(help.actionsHeading(), actionHelp))
+    .addHelpText('after', `\n${help.permissionList({ permissions: permissions.join(', ') })}`);
+  const values = parseOptions<KeysOptions>(command, args);
+  if (values === null) return null;
+  const [action] = command.args;
+  if (action === undefined) throw new UsageError(cliMessages.actionRequired({ actions: actions.join(', ') }));
+  if (values.config === undefined) throw new UsageError(cliMessages.configRequired());
+  return { config: values.config, run: actionOf(action, values) };
 }
 
-type Values = ReturnType<typeof parse>['values'];
-
-function parse(args: readonly string[]) {
-  try {
-    return parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        config: { type: 'string' },
-        actor: { type: 'string' },
-        permissions: { type: 'string' },
-        label: { type: 'string' },
-        'expires-in-days': { type: 'string' },
-        id: { type: 'string' },
-        'even-last': { type: 'boolean' },
-        help: { type: 'boolean' },
-      },
-    });
-  } catch (error) {
-    throw new KeysUsageError(error instanceof Error ? error.message : 'unreadable arguments');
-  }
-}
-
-function actionOf(verb: string, values: Values): KeysCommand['run'] {
+function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
   const by: KeyChanger = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
   const id = (): string => {
-    if (values.id === undefined) throw new KeysUsageError('--id ID is required; keys list tells ids');
+    if (values.id === undefined) throw new UsageError(cliMessages.idRequired());
     return values.id;
   };
-  switch (verb) {
+  switch (action) {
     case 'list':
       return async ({ keys }, nowMs) => {
         const rows = await keys.list();
         return rows.length === 0
-          ? 'There is no key yet. Make the first one with keys bootstrap.\n'
+          ? `${cliMessages.noKeys()}\n`
           : rows.map((key) => `${describe(key, nowMs)}\n`).join('');
       };
     case 'bootstrap': {
@@ -116,42 +102,39 @@ function actionOf(verb: string, values: Values): KeysCommand['run'] {
     case 'revoke': {
       const which = id();
       return async ({ keys }, nowMs) => {
-        const key = await keys.revoke(which, by, values['even-last'] !== true);
+        const key = await keys.revoke(which, by, values.evenLast !== true);
         return `${describe(key, nowMs)}\n`;
       };
     }
     default:
-      throw new KeysUsageError(`${verb} is none of list, bootstrap, create, rotate, revoke`);
+      throw new UsageError(cliMessages.unknownAction({ action, actions: actions.join(', ') }));
   }
 }
 
-function ownerOf(values: Values): { readonly actor: string; readonly label: string | null } {
+function ownerOf(values: KeysOptions): { readonly actor: string; readonly label: string | null } {
   const actor = actorSchema.safeParse(values.actor);
-  if (!actor.success)
-    throw new KeysUsageError(
-      '--actor NAME is required: at most 80 characters, letters a to z, digits, blank and . _ - @ +',
-    );
-  if ((values.label ?? '').length > 80) throw new KeysUsageError('--label: at most 80 characters');
+  if (!actor.success) throw new UsageError(cliMessages.actorRequired());
+  if ((values.label ?? '').length > 80) throw new UsageError(cliMessages.labelTooLong());
   return { actor: actor.data, label: values.label ?? null };
 }
 
-function permissionsOf(values: Values, otherwise?: string) {
+function permissionsOf(values: KeysOptions, otherwise?: string) {
   const text = values.permissions ?? otherwise;
   const list = permissionListSchema.safeParse(text?.split(',').map((part) => part.trim()));
   if (!list.success)
-    throw new KeysUsageError(`--permissions: a comma list of ${permissions.join(', ')}, each at most once`);
+    throw new UsageError(cliMessages.invalidPermissions({ permissions: permissions.join(', ') }));
   return list.data;
 }
 
-function daysOf(values: Values): number | null {
-  const text = values['expires-in-days'];
+function daysOf(values: KeysOptions): number | null {
+  const text = values.expiresInDays;
   if (text === undefined) return null;
   const days = /^\d{1,4}$/.test(text) ? Number(text) : 0;
-  if (days < 1 || days > 3_650) throw new KeysUsageError('--expires-in-days: a number from 1 to 3650');
+  if (days < 1 || days > 3_650) throw new UsageError(cliMessages.invalidExpiry());
   return days;
 }
 
-/** The key goes to standard output alone, so that it can be piped to where it is kept. */
+/** Only the key goes to standard output, so that it can be piped into a secret store. */
 async function reported(make: () => Promise<{ readonly key: string }>): Promise<string> {
   return `${(await make()).key}\n`;
 }
@@ -163,11 +146,11 @@ function describe(key: StoredKey, nowMs: number): string {
     state.padEnd(7),
     key.actor,
     key.permissions.join(','),
-    `made ${dateOf(key.createdAtMs)} by ${key.createdBy}`,
+    cliMessages.keyCreated({ date: dateOf(key.createdAtMs), actor: key.createdBy }),
   ];
   if (key.label !== null) parts.push(`"${key.label}"`);
-  if (key.expiresAtMs !== null) parts.push(`expires ${dateOf(key.expiresAtMs)}`);
-  if (key.lastUsedAtMs !== null) parts.push(`last used ${dateOf(key.lastUsedAtMs)}`);
+  if (key.expiresAtMs !== null) parts.push(cliMessages.keyExpires({ date: dateOf(key.expiresAtMs) }));
+  if (key.lastUsedAtMs !== null) parts.push(cliMessages.keyLastUsed({ date: dateOf(key.lastUsedAtMs) }));
   return parts.join('  ');
 }
 

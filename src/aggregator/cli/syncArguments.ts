@@ -1,97 +1,82 @@
-import { parseArgs } from 'node:util';
+import { cliHelpMessages } from './cliHelpMessages.ts';
+import { cliMessages } from './cliMessages.ts';
+import { collect, createCommand, parseOptions, UsageError } from './commandLine.ts';
 
-/** What is wrong with the arguments of `sync`, for the person who typed them. */
-export class SyncUsageError extends Error {}
-
-export const syncUsage = `Usage: proxbox-aggregator sync --config FILE [--dry-run] [--cluster NAME]… [--adopt NAME|all]…
-                               [--sweep CODE [--delete]] [--branch NAME] [--wait] [--timeout SECONDS] [--json]
-
-Compares Proxmox with the NetBox of the configuration and writes the difference there.
-
-  --dry-run          shows the difference; writes nothing
-  --cluster NAME     only this cluster; may be given several times
-  --adopt NAME       an object that people entered in NetBox is this guest, node, cluster or address (all: each that is asked
-                     about). NAME=ID names the object in NetBox; NAME=new says that it is none of them
-  --sweep CODE       marks the guests that are gone from Proxmox as decommissioning: exactly those that the dry run with this
-                     code has shown
-  --delete           with --sweep: deletes those that were marked before
-  --branch NAME      writes into this branch of netbox-branching, which is made when it is not there
-  --wait             when another update of this NetBox runs here, waits for it instead of giving up
-  --timeout SECONDS  gives up after that time (default 3600); what was written stays, and the next run goes on
-  --json             prints the result as one JSON document
-
-Exit codes: 0 all is as it should be, or was written; 1 it could not be done; 2 wrong arguments or configuration; 3 a part is
-left (something was not read, NetBox refused objects, or a question waits for an answer); 4 out of time; 5 another update runs.
-`;
-
+/** The validated arguments of `aggregator sync`. */
 export interface SyncArguments {
   readonly config: string;
   readonly isDryRun: boolean;
-  /** Empty for all. */
+  /** Empty selects all clusters. */
   readonly clusters: readonly string[];
   readonly adopt: readonly string[];
   readonly sweepCode: string | null;
   readonly deletes: boolean;
-  /** `null`: as the configuration has it. */
+  /** `null` uses the branch from the configuration. */
   readonly branch: string | null;
   readonly waits: boolean;
   readonly timeoutMs: number;
   readonly isJson: boolean;
 }
 
+interface SyncOptions {
+  readonly config?: string;
+  readonly dryRun?: true;
+  readonly cluster?: readonly string[];
+  readonly adopt?: readonly string[];
+  readonly sweep?: string;
+  readonly delete?: true;
+  readonly branch?: string;
+  readonly wait?: true;
+  readonly timeout?: string;
+  readonly json?: true;
+}
+
+const defaultTimeoutS = 3600;
+
 /**
- * Reads what follows `aggregator sync`; `null` when help is wanted.
+ * Parses the arguments after `aggregator sync`. Returns `null` if the help was printed.
  *
- * @throws SyncUsageError
+ * @throws UsageError
  */
 export function readSyncArguments(args: readonly string[]): SyncArguments | null {
-  const values = parse(args);
-  if (values.help === true) return null;
-  if (values.config === undefined) throw new SyncUsageError('--config FILE is required');
-  const isDryRun = values['dry-run'] === true;
-  if (isDryRun && values.sweep !== undefined)
-    throw new SyncUsageError('--sweep writes, and --dry-run does not');
-  if (values.delete === true && values.sweep === undefined)
-    throw new SyncUsageError('--delete goes with --sweep CODE; the code is shown by --dry-run');
-  if (values.adopt?.some((value) => value.includes('=') && !/^.+=(?:\d{1,15}|new)$/.test(value)))
-    throw new SyncUsageError(
-      '--adopt: expected NAME, NAME=ID with the ID of the object in NetBox, NAME=new or all',
-    );
-  const timeoutS = /^\d{1,6}$/.test(values.timeout ?? '3600') ? Number(values.timeout ?? 3600) : 0;
-  if (timeoutS < 1) throw new SyncUsageError('--timeout: a number of seconds from 1 to 999999');
+  const options = parseSyncOptions(args);
+  if (options === null) return null;
+  const { config, sweep, adopt = [], timeout = String(defaultTimeoutS) } = options;
+  if (config === undefined) throw new UsageError(cliMessages.configRequired());
+  if (options.dryRun && sweep !== undefined) throw new UsageError(cliMessages.sweepWithDryRun());
+  if (options.delete && sweep === undefined) throw new UsageError(cliMessages.deleteRequiresSweep());
+  if (adopt.some((value) => value.includes('=') && !/^.+=(?:\d{1,15}|new)$/.test(value)))
+    throw new UsageError(cliMessages.invalidAdopt());
+  const timeoutS = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
+  if (timeoutS < 1) throw new UsageError(cliMessages.invalidTimeout());
   return {
-    config: values.config,
-    isDryRun,
-    clusters: values.cluster ?? [],
-    adopt: values.adopt ?? [],
-    sweepCode: values.sweep ?? null,
-    deletes: values.delete === true,
-    branch: values.branch ?? null,
-    waits: values.wait === true,
+    config,
+    isDryRun: options.dryRun === true,
+    clusters: options.cluster ?? [],
+    adopt,
+    sweepCode: sweep ?? null,
+    deletes: options.delete === true,
+    branch: options.branch ?? null,
+    waits: options.wait === true,
     timeoutMs: timeoutS * 1000,
-    isJson: values.json === true,
+    isJson: options.json === true,
   };
 }
 
-function parse(args: readonly string[]) {
-  try {
-    return parseArgs({
-      args: [...args],
-      options: {
-        config: { type: 'string' },
-        'dry-run': { type: 'boolean' },
-        cluster: { type: 'string', multiple: true },
-        adopt: { type: 'string', multiple: true },
-        sweep: { type: 'string' },
-        delete: { type: 'boolean' },
-        branch: { type: 'string' },
-        wait: { type: 'boolean' },
-        timeout: { type: 'string' },
-        json: { type: 'boolean' },
-        help: { type: 'boolean' },
-      },
-    }).values;
-  } catch (error) {
-    throw new SyncUsageError(error instanceof Error ? error.message : 'unreadable arguments');
-  }
+function parseSyncOptions(args: readonly string[]): SyncOptions | null {
+  const help = cliHelpMessages;
+  const command = createCommand('proxbox-aggregator sync', help.sync())
+    .usage('--config FILE [options]')
+    .option('--config <FILE>', help.config())
+    .option('--dry-run', help.dryRun())
+    .option('--cluster <NAME>', help.cluster(), collect)
+    .option('--adopt <NAME>', help.adopt(), collect)
+    .option('--sweep <CODE>', help.sweep())
+    .option('--delete', help.delete())
+    .option('--branch <NAME>', help.branch())
+    .option('--wait', help.wait())
+    .option('--timeout <SECONDS>', help.timeout({ seconds: defaultTimeoutS }))
+    .option('--json', help.json())
+    .addHelpText('after', `\n${help.exitCodes()}`);
+  return parseOptions<SyncOptions>(command, args);
 }

@@ -15,12 +15,15 @@ import { NetBoxRunFailure, type RunFleet, runNetBoxUpdate, SweepRefusal } from '
 import { openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import { takeUpdateLock } from '../netbox/updateLock.ts';
-import { type SyncArguments, SyncUsageError } from './syncArguments.ts';
+import { cliMessages } from './cliMessages.ts';
+import { UsageError } from './commandLine.ts';
+import type { SyncArguments } from './syncArguments.ts';
 
+/** The exit codes of `aggregator sync`. */
 export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime: 4, busy: 5 } as const;
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
-/** The command could not do its work; the message is for the person who started it. */
+/** The sync failed. The message is shown to the user. */
 export class SyncFailure extends Error {
   readonly exitCode: ExitCode;
 
@@ -37,22 +40,22 @@ export interface SyncCommandOptions {
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** `aggregator sync`: one comparison, and unless it is a dry run the writing of the difference. */
+/** Runs `aggregator sync`: compares Proxmox with NetBox once and, unless it is a dry run, writes the differences. */
 export async function runSync(args: SyncArguments, options: SyncCommandOptions): Promise<NetBoxReport> {
   const { config, clock } = options;
   const { netbox } = config;
-  if (netbox === null) throw new SyncUsageError(`${args.config} names no netbox`);
+  if (netbox === null) throw new UsageError(cliMessages.netboxMissing({ file: args.config }));
   for (const name of args.clusters)
     if (!config.clusters.some((cluster) => cluster.name === name))
-      throw new SyncUsageError(`--cluster: ${args.config} has no cluster ${plainText(name, 80)}`);
-  // What is still under way when time is up ends with its connections.
+      throw new UsageError(cliMessages.unknownCluster({ file: args.config, cluster: plainText(name, 80) }));
+  // On a timeout, closing the connections cancels the remaining work.
   const opened = new DisposableStore();
   const deadline = expire(clock, args.timeoutMs);
   try {
     return await Promise.race([work(args, netbox, options, opened), deadline.passed]);
   } catch (error) {
     if (error instanceof SweepRefusal) throw new SyncFailure(error.message, exitCodes.usage);
-    // Nothing was opened: the CA file of NetBox is none.
+    // The NetBox client could not be created, because its CA file is invalid.
     if (error instanceof HttpFailure) throw new SyncFailure(`NetBox: ${error.message}`, exitCodes.usage);
     throw error instanceof NetBoxRunFailure ? new SyncFailure(error.message) : error;
   } finally {
@@ -66,12 +69,7 @@ function expire(clock: Clock, timeoutMs: number): Disposable & { readonly passed
   const passed = new Promise<never>((_resolve, reject) => {
     timer = clock.setTimeout(
       () =>
-        reject(
-          new SyncFailure(
-            `gave up after ${timeoutMs / 1000} s. What was written stays, and the next run goes on from there.`,
-            exitCodes.outOfTime,
-          ),
-        ),
+        reject(new SyncFailure(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.outOfTime)),
       timeoutMs,
     );
   });
@@ -102,7 +100,7 @@ async function work(
   });
 }
 
-/** Pause between looks at whether the other update has ended, milliseconds. */
+/** Interval between attempts to take the sync lock, in milliseconds. */
 const lockPauseMs = 1_000;
 
 async function takeLock(
@@ -117,11 +115,7 @@ async function takeLock(
       opened.add(lock);
       return;
     }
-    if (!waits)
-      throw new SyncFailure(
-        'another update of this NetBox runs on this machine. --wait waits for it.',
-        exitCodes.busy,
-      );
+    if (!waits) throw new SyncFailure(cliMessages.syncBusy(), exitCodes.busy);
     onProgress({ step: 'waiting', done: 0, of: null });
     await delay(clock, lockPauseMs);
   }
@@ -146,7 +140,7 @@ function openFleet(
   return fleetAccess(collector, readers, onProgress);
 }
 
-/** What the process ends with. A dry run that found differences has done what it should. */
+/** Returns the exit code for a report. A dry run that found differences counts as a success. */
 export function exitCodeOf(report: NetBoxReport): ExitCode {
   const isPartLeft =
     report.failed.length > 0 || report.questions.length > 0 || report.unreadClusters.length > 0;

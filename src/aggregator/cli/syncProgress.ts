@@ -1,16 +1,17 @@
 import type { SyncProgress, SyncStep } from '../netbox/compareWithNetBox.ts';
+import { cliMessages } from './cliMessages.ts';
 
-const texts: Readonly<Record<SyncStep, string>> = {
-  waiting: 'Waiting for another update',
-  clusters: 'Reading clusters',
-  guests: 'Reading guests',
-  netbox: 'Reading NetBox',
-  writing: 'Writing',
+const stepLabels: Readonly<Record<SyncStep, () => string>> = {
+  waiting: cliMessages.progressWaiting,
+  clusters: cliMessages.progressClusters,
+  guests: cliMessages.progressGuests,
+  netbox: cliMessages.progressNetBox,
+  writing: cliMessages.progressWriting,
 };
 
 /**
- * Shows how far a run is: on a terminal in one line that changes, elsewhere one line for each step, which is what logs of cron
- * and systemd are for.
+ * Prints the progress of a sync. A terminal gets one line that updates in place. Other outputs, such as cron and
+ * systemd logs, get one line per step.
  */
 export function showProgress(
   print: (text: string) => void,
@@ -19,9 +20,10 @@ export function showProgress(
   let last: SyncStep | null = null;
   return {
     show({ step, done, of }) {
-      const count = of === null ? '' : ` ${done} of ${of}`;
-      if (isTerminal) print(`\r\u001b[K${texts[step]}${count} …`);
-      else if (step !== last) print(`${texts[step]} …\n`);
+      const label = stepLabels[step]();
+      const text = of === null ? label : cliMessages.progressCount({ step: label, done, total: of });
+      if (isTerminal) print(`\r\u001b[K${text}…`);
+      else if (step !== last) print(`${label}…\n`);
       last = step;
     },
     end() {

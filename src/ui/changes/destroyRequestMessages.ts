@@ -3,7 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of a request to destroy a guest. The catalogs of the other actions have the same keys. */
 export const destroyRequestMessages = defineMessages('destroyRequest', {
   name: 'Deletion',
-  noun: 'deletion',
   title: 'Deletion request {id}',
   command: 'Destroy {guest}',
   progress: 'Destroying {guest}',

@@ -3,7 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of a request to roll a guest back to a snapshot. */
 export const rollbackRequestMessages = defineMessages('rollbackRequest', {
   name: 'Rollback',
-  noun: 'rollback',
   title: 'Rollback request {id}',
   command: 'Roll Back {guest}',
   progress: 'Rolling back {guest}',

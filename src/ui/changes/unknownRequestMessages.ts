@@ -3,7 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of an approval request whose action this version does not recognize. */
 export const unknownRequestMessages = defineMessages('unknownRequest', {
   name: 'Unknown action',
-  noun: 'other',
   title: 'Request {id}',
   command: 'Execute Request for {guest}',
   progress: 'Executing the request for {guest}',

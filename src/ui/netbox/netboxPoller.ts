@@ -82,7 +82,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     const state = await connection.netbox.update(request);
     const before = this.known.get(connectionId);
     if (before !== undefined) this.#put({ ...before, state });
-    this.reading.schedule();
+    this.reschedule();
   }
 
   protected override pauseMs(isWatched: boolean): number {
@@ -149,7 +149,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     });
     const isOld =
       nowMs - asked.comparedAtMs > (asked.comparisonFailure === null ? comparedForMs : failedForMs);
-    const isAsked = this.reading.isWatched && state.running === null && failure === null;
+    const isAsked = this.isWatched && state.running === null && failure === null;
     if (isAsked && (isUpdated || isOld)) void this.compare(id);
   }
 

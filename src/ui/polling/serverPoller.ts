@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
-import { Poller } from './poller.ts';
+import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
+import { Poller } from '../../base/poller.ts';
 import { pollingMessages } from './pollingMessages.ts';
 
 /** A connection to a server that can be polled. */
@@ -30,16 +30,16 @@ export abstract class ServerPoller<
   readonly #connections: DeskOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
   #asked: ReadonlySet<string> = new Set();
+  #watchers = 0;
   readonly #changed = new Emitter<void>();
   readonly onDidChange: Event<void> = this.#changed.event;
 
   constructor({ connections, clock }: DeskOptions<Server>) {
     this.clock = clock;
     this.#connections = connections;
-    this.reading = new Poller({
-      clock,
-      read: () => this.#readAll(),
-      pauseMs: (isWatched) => this.pauseMs(isWatched),
+    this.reading = new Poller(clock, async () => {
+      await this.#readAll();
+      return this.pauseMs(this.isWatched);
     });
   }
 
@@ -58,12 +58,18 @@ export abstract class ServerPoller<
 
   /** Polls more often until the result is disposed. Used while the data is visible. */
   watch(): Disposable {
-    return this.reading.watch();
+    this.#watchers += 1;
+    if (this.#watchers === 1) this.reading.start(0);
+    return toDisposable(() => {
+      this.#watchers -= 1;
+    });
   }
 
-  /** Polls immediately. Never rejects; failures are recorded in the snapshots. */
+  /** Polls immediately, and keeps polling from then on. Never rejects; failures are recorded in the snapshots. */
   refresh(): Promise<void> {
-    return this.reading.refresh();
+    const poll = this.reading.pollNow();
+    this.reading.start();
+    return poll;
   }
 
   /** Polls immediately if a server has become reachable since the last poll. */
@@ -81,6 +87,15 @@ export abstract class ServerPoller<
 
   /** Returns the delay until the next poll. */
   protected abstract pauseMs(isWatched: boolean): number;
+
+  protected get isWatched(): boolean {
+    return this.#watchers > 0;
+  }
+
+  /** Restarts the timer. Call this when the interval may have changed. */
+  protected reschedule(): void {
+    this.reading.start(this.pauseMs(this.isWatched));
+  }
 
   protected announce(): void {
     if (!this.reading.isDisposed) this.#changed.fire();

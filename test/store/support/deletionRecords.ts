@@ -1,6 +1,6 @@
 import type { DeletionStep, NewDeletion } from '../../../src/aggregator/store/deletionRepository.ts';
 
-/** How a request begins. */
+/** The first step in the history of a request. */
 export const asked: DeletionStep = {
   actor: 'anna',
   note: 'decommissioned',
@@ -8,7 +8,7 @@ export const asked: DeletionStep = {
   key_made_by: 'zoe',
 };
 
-/** A request as it is filed, by anna unless said otherwise. */
+/** Builds a new deletion request, from anna by default. */
 export function request(fields: Partial<NewDeletion> = {}): NewDeletion {
   return {
     action: 'destroy',

@@ -7,20 +7,22 @@ import { nullLogger } from '../../../src/base/logger.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { startPostgres } from '../../support/postgresServer.ts';
 
-/** Places for stores on one engine. */
+/** Runs store tests on both SQLite and PostgreSQL. */
+
+/** Creates store locations on one engine. */
 export interface Places {
-  /** An empty place. */
+  /** Returns a new, empty location. */
   next(): Promise<ResolvedStore>;
   stop(): Promise<void>;
 }
 
-/** Stores of one test file on one engine. */
+/** The stores of one test file on one engine. */
 export interface Stores {
   readonly engine: string;
   readonly clock: FakeClock;
   next(): Promise<ResolvedStore>;
   open(place: ResolvedStore, secrets?: readonly string[]): Promise<Store>;
-  /** Opens a store at an empty place. */
+  /** Opens a store at a new location. */
   fresh(secrets?: readonly string[]): Promise<Store>;
 }
 
@@ -42,7 +44,7 @@ const engines: Readonly<Record<string, () => Promise<Places>>> = {
   },
 };
 
-/** Describes a behaviour once and checks it on every engine. Stores are closed after each test. */
+/** Defines a suite once and runs it on every engine. Stores are closed after each test. */
 export function describeOnEngines(title: string, define: (stores: Stores) => void): void {
   for (const [engine, start] of Object.entries(engines)) {
     describe(`${title} on ${engine}`, () => {

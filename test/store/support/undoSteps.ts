@@ -2,7 +2,7 @@ import { sql } from 'kysely';
 import type { Store } from '../../../src/aggregator/store/store.ts';
 import { notContinued } from './notContinued.ts';
 
-/** Takes a store back to before a step that gave tables new columns or made new tables. */
+/** Reverts a store's schema to its state before a migration. */
 export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<void> {
   for (const table of [
     'audit_open',

@@ -8,7 +8,9 @@ import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConf
 import { permissions } from '../../../src/contract/intent/permissions.ts';
 import type { FakeClock } from '../../support/fakeClock.ts';
 
-/** Keys of a configuration, so that a test need not make them first. */
+/** An aggregator with a store and three configured keys, for tests that need no cluster. */
+
+/** Configured keys, so that tests do not have to create them. */
 export const miraKey = 'mira-key-of-at-least-thirty-two-characters';
 export const tomKey = 'tom-key-of-at-least-thirty-two-characters';
 export const viewerKey = 'viewer-key-of-at-least-32-characters';
@@ -30,7 +32,7 @@ export interface WriteServer {
   ): Promise<{ readonly status: number; readonly text: string; readonly body: Record<string, unknown> }>;
 }
 
-/** An aggregator with a store and without a cluster to reach: a dead address stands for one. */
+/** Starts an aggregator with a store. Its only cluster has an unreachable address. */
 export async function startWriteServer(
   store: ResolvedStore,
   clock: FakeClock,
@@ -73,7 +75,7 @@ export async function startWriteServer(
       try {
         parsed = JSON.parse(reply.body) as Record<string, unknown>;
       } catch {
-        // Empty, or no JSON: the test looks at the text.
+        // The body is empty or not JSON, so the test uses the text.
       }
       return { status: reply.statusCode, text: reply.body, body: parsed };
     },

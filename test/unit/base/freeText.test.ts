@@ -65,7 +65,7 @@ describe('restoring a redacted text', () => {
     );
   });
 
-  it('refuses a placeholder that it cannot match to one original line', () => {
+  it('rejects a placeholder that it cannot match to one original line', () => {
     assert.equal(restoreRedacted(shown.replace('password', 'old password'), stored), null);
     assert.equal(restoreRedacted('pw=[redacted]', 'pw=first\npw=second'), null);
   });

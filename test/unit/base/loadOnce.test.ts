@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert';
 import { loadOnce } from '../../../src/base/loadOnce.ts';
 
-describe('loading once', () => {
-  it('shares what was loaded with everyone who asks, also while it loads', async () => {
+describe('loadOnce', () => {
+  it('shares one load between all callers, including concurrent ones', async () => {
     let loads = 0;
     const load = loadOnce(async () => ({ number: ++loads }));
     const [first, second] = await Promise.all([load(), load()]);
@@ -11,7 +11,7 @@ describe('loading once', () => {
     assert.equal(loads, 1);
   });
 
-  it('forgets a failure, so that the next one who asks tries again', async () => {
+  it('retries after a failure', async () => {
     let loads = 0;
     const load = loadOnce(async () => {
       if (++loads === 1) throw new Error('not yet');

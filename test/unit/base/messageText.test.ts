@@ -3,7 +3,7 @@ import { messageText } from '../../../src/base/messageText.ts';
 import { errorSentence } from '../../../src/domain/text/errorText.ts';
 import { buildError } from '../../support/fleetBuilders.ts';
 
-/** What the editor turns into a link or an icon: a bracket that a parenthesis follows at once, and `$(name)`. */
+/** The sequences that VS Code renders as a link or an icon: `](` and `$(`. */
 const live = /\]\(|\$\(/;
 
 const hostile = [
@@ -17,9 +17,9 @@ const hostile = [
   '$$((pass)',
 ];
 
-describe('text of a message', () => {
+describe('escaping of editor messages', () => {
   for (const name of hostile) {
-    it(`offers neither link nor icon for ${JSON.stringify(name)}`, () => {
+    it(`produces no link or icon for ${JSON.stringify(name)}`, () => {
       assert.doesNotMatch(messageText(name), live);
       const reported = errorSentence(buildError({ code: 'httpError', message: name }), {
         connectionName: name,
@@ -33,7 +33,7 @@ describe('text of a message', () => {
     assert.equal(messageText('a\u202eb\nc\td'), 'a\ufffdb\nc\ufffdd');
   });
 
-  it('leaves plain words as they are', () => {
+  it('leaves ordinary text unchanged', () => {
     const text = 'prod-api: the server rejects this key (HTTP 401). Costs 5 $ [see log].';
     assert.equal(messageText(text), text);
   });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { plainCopy } from '../../../src/base/plainCopy.ts';
 
-describe('copy of plain data', () => {
-  it('is equal and shares nothing', () => {
+describe('deep copy', () => {
+  it('is equal to the original and shares no objects with it', () => {
     const value = { list: [{ a: 1 }, null], text: 'x', none: undefined };
     const copy = plainCopy(value);
     assert.deepEqual(copy, value);

@@ -33,26 +33,26 @@ describe('redaction', () => {
     `ops@example.net@pve!console=${secret}`,
     `-----BEGIN PRIVATE KEY-----\n${secret}`,
   ])
-    it(`takes the secret out of "${text.replace(secret, '…').replace('\n', ' ')}"`, () => {
+    it(`removes the secret from "${text.replace(secret, '…').replace('\n', ' ')}"`, () => {
       assert.ok(!redactText(text).includes(secret), redactText(text));
       assert.match(redactText(text), /redacted/);
       assert.ok(!JSON.stringify(redactData({ nested: [{ text }] })).includes(secret));
     });
 
-  it('leaves what surrounds a secret, so that the line still helps', () => {
+  it('keeps the text around a secret', () => {
     assert.equal(
       redactText(`GET /console?ticket=${secret}&vmid=105 with ops@pve!console=${secret}`),
       'GET /console?ticket=[redacted]&vmid=105 with ops@pve!console=[redacted]',
     );
   });
 
-  it('leaves out what it does not search', () => {
+  it('drops text beyond the search limit', () => {
     const text = redactText(`${'a@'.repeat(3_000_000)} password=${secret}`);
     assert.ok(!text.includes(secret));
     assert.ok(text.endsWith('…'));
   });
 
-  it('leaves ordinary words and figures alone', () => {
+  it('leaves ordinary words and numbers unchanged', () => {
     for (const text of [
       'key refused by prod; expected=3 votes=2, node pve1 (ticket expired), 401 no ticket',
       'invalid token: expired',

@@ -5,7 +5,7 @@ import { htmlTitle } from '../../../src/http/html.ts';
 import { readableConfig } from '../../../src/pve/guestDetail.ts';
 import { assertGrowsWithSize } from '../../support/growth.ts';
 
-/** Beginnings of what the patterns look for, over and over, and long runs without a blank. */
+/** Pattern prefixes that are repeated to provoke backtracking, and long runs without whitespace. */
 const pieces = [
   'token-',
   'passw-',
@@ -39,29 +39,29 @@ const pieces = [
   '[redacted],',
 ];
 
-describe('the cost of a text from outside', () => {
+describe('the time to process untrusted text', () => {
   const readers: Readonly<Record<string, (text: string) => unknown>> = {
     'the log': redactText,
-    'the journal': (text) => scrubText(text),
-    'a page of a guest': (text) => readableConfig({ description: text }),
-    'a page that answers instead of Proxmox': htmlTitle,
+    'the audit log': (text) => scrubText(text),
+    "a guest's page": (text) => readableConfig({ description: text }),
+    'an HTML error page': htmlTitle,
   };
   for (const [where, read] of Object.entries(readers))
-    it(`grows no faster than its length in ${where}`, () => {
+    it(`is linear in its length for ${where}`, () => {
       for (const piece of pieces)
         assertGrowsWithSize(JSON.stringify(piece), (size) =>
           read(piece.repeat(Math.ceil(size / piece.length))),
         );
     }).timeout(60_000);
 
-  it('grows no faster than the number of secrets that an entry of the journal holds', () => {
+  it('is linear in the number of secrets in an audit entry', () => {
     assertGrowsWithSize('secrets', (size) => {
       const secrets = Array.from({ length: size / 20 }, (_, index) => `secret-${index}-of-many`);
       scrub({ passwords: secrets, notes: secrets.join(' ') });
     });
   }).timeout(60_000);
 
-  it('grows no faster than the number of keys of a cloud-config', () => {
+  it('is linear in the number of cloud-config keys', () => {
     assertGrowsWithSize(
       'keys',
       (size) => {
@@ -74,7 +74,7 @@ describe('the cost of a text from outside', () => {
   }).timeout(60_000);
 
   for (const piece of ['[', '{a: ', '- ', '- ['])
-    it(`grows no faster than a cloud-config of ${JSON.stringify(piece)} over and over`, () => {
+    it(`is linear for a cloud-config that repeats ${JSON.stringify(piece)}`, () => {
       assertGrowsWithSize('levels', (size) => {
         inspectUserData({ user_data: piece.repeat(size / piece.length) });
       });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { TextHider } from '../../../src/base/textHider.ts';
 
-describe('hiding many texts at once', () => {
+describe('replacing many strings at once', () => {
   const hide = (texts: string[], text: string) => new TextHider(texts).hide(text, '*');
 
-  it('finds each of them, also one that begins or lies in another', () => {
+  it('finds every string, including overlapping and nested ones', () => {
     assert.equal(hide(['he', 'she', 'hers', 'ushers!'], 'ushers and he'), 'u* and *');
     assert.equal(hide(['bcd', 'abcde'], 'abcd bcd abcde'), 'a* * *');
     assert.equal(hide(['aab'], 'aaab'), 'a*');
@@ -12,7 +12,7 @@ describe('hiding many texts at once', () => {
     assert.equal(hide(['', 'x'], 'axxb'), 'a**b');
   });
 
-  it('hides what looking for one after the other finds', () => {
+  it('matches the result of searching for each string separately', () => {
     let seed = 7;
     const next = (below: number) => {
       seed = (seed * 48_271) % 2_147_483_647;

@@ -3,9 +3,12 @@ import { AccessCheck } from '../../../src/aggregator/serve/access/accessCheck.ts
 import { ReplyError } from '../../../src/aggregator/serve/replyError.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { replyFailure } from '../../../src/client/clientError.ts';
+import { clientMessages } from '../../../src/client/clientMessages.ts';
 import type { FleetError } from '../../../src/contract/model/fleetError.ts';
+import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
 import { errorSentence } from '../../../src/domain/text/errorText.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
 function failureOf(status: number, body: unknown, headers: Record<string, string> = {}): FleetError {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
@@ -15,7 +18,7 @@ function failureOf(status: number, body: unknown, headers: Record<string, string
   return failure;
 }
 
-/** What the published server answers when Proxmox refuses the token it has for an endpoint. */
+/** The response of proxbox-api when Proxmox rejects an endpoint's token. */
 function passedOn(status: number) {
   return {
     message: 'Could not return Proxmox Sessions',
@@ -28,8 +31,8 @@ function passedOn(status: number) {
   };
 }
 
-describe('an error status of a server', () => {
-  it('is about our key and its routes only where the reason is text', () => {
+describe('an HTTP error status', () => {
+  it("is attributed to the server's own key and routes only if the detail is a string", () => {
     for (const [status, code] of [
       [401, 'unauthorized'],
       [403, 'forbidden'],
@@ -40,17 +43,17 @@ describe('an error status of a server', () => {
       assert.equal(failure.code, 'httpError');
       assert.equal(
         failure.message,
-        `Could not return Proxmox Sessions (proxmox session acquisition failed, Proxmox answered ${status})`,
+        `Could not return Proxmox Sessions ${clientMessages.upstreamReason({ reason: 'proxmox session acquisition failed', status })}`,
       );
     }
   });
 
-  it('is still about our key where something in front of the server sends a page or nothing', () => {
+  it('is attributed to the key if a proxy sends HTML or an empty body', () => {
     for (const body of ['', '<html>401</html>', 'null', '[]', '{"detail":[]}'])
       assert.equal(failureOf(401, body).code, 'unauthorized');
   });
 
-  it('tells how long to wait, in seconds or as a date of the server, within bounds', () => {
+  it('reports a bounded wait from Retry-After in seconds or as a date', () => {
     const date = 'Fri, 02 Jan 2026 10:00:00 GMT';
     const waitOf = (value: string, more: Record<string, string> = { date }) =>
       failureOf(503, {}, { ...more, 'retry-after': value }).retryAfterS;
@@ -65,7 +68,7 @@ describe('an error status of a server', () => {
       assert.equal(waitOf(rubbish), null, rubbish);
   });
 
-  it('reads all three forms of a date as UTC, wherever this machine stands', () => {
+  it('parses all three date formats as UTC in any time zone', () => {
     const zone = process.env.TZ;
     process.env.TZ = 'Asia/Tokyo';
     try {
@@ -88,17 +91,18 @@ describe('an error status of a server', () => {
   });
 });
 
-describe('a lock after wrong keys', () => {
+describe('a lockout after wrong keys', () => {
   const words = (failure: FleetError) => errorSentence(failure, { connectionName: 'prod-api' });
 
-  it('holds for the right key too at the published server', () => {
+  it('also applies to the correct key on proxbox-api', () => {
     const detail = 'Too many failed authentication attempts. Please try again later.';
     const failure = failureOf(429, { detail }, { 'retry-after': '300' });
     assert.equal(failure.code, 'lockedOut');
-    assert.match(words(failure), /also for the right one.*Free again in 5 min/);
+    assert.match(words(failure), messagePattern(connectionErrorMessages.lockedOut));
+    assert.match(words(failure), messagePattern(connectionErrorMessages.lockoutEnds, { duration: '5m' }));
   });
 
-  it('is a wrong key at our own, which takes the right one at once', async () => {
+  it('is reported as a wrong key on our aggregator, which still accepts the correct one', async () => {
     const check = new AccessCheck({
       keys: {
         isConfigured: true,
@@ -115,10 +119,12 @@ describe('a lock after wrong keys', () => {
     assert.ok(reply instanceof ReplyError);
     const failure = failureOf(reply.status, reply.body, reply.headers);
     assert.deepEqual([failure.httpStatus, failure.code], [429, 'unauthorized']);
-    assert.match(words(failure), /rejects this key.*the right one is taken at once.*Enter the current key/);
+    const { keyRejected, keyRejectedRepeatedly, keyRejectedNextStep } = connectionErrorMessages;
+    for (const message of [keyRejected, keyRejectedRepeatedly, keyRejectedNextStep])
+      assert.match(words(failure), messagePattern(message));
   });
 
-  it('is no lock where there were only too many requests', () => {
+  it('is distinguished from a rate limit', () => {
     const failure = failureOf(429, { detail: 'Rate limit exceeded.' }, { 'retry-after': '60' });
     assert.equal(failure.code, 'rateLimited');
   });

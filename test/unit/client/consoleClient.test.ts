@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
+import { clientMessages } from '../../../src/client/clientMessages.ts';
 import { createConsoleClient } from '../../../src/client/consoleClient.ts';
 import type { HttpClient, SocketHandlers } from '../../../src/client/httpClient.ts';
 import { sizeFrame, typedFrames } from '../../../src/client/terminalFrames.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
 function harness(failure: ClientError | null = null) {
   const sockets: { path: string; handlers: SocketHandlers }[] = [];
@@ -25,8 +27,8 @@ function harness(failure: ClientError | null = null) {
   return { sockets, client: createConsoleClient(() => Promise.resolve(http)) };
 }
 
-describe('client of consoles', () => {
-  it('keeps what comes until somebody listens, and says why it ended', async () => {
+describe('the console client', () => {
+  it('buffers data and the close reason until a listener is attached', async () => {
     const { sockets, client } = harness();
     const console = await client.open({ cluster: 'lab', vmid: 201 });
     const [socket] = sockets;
@@ -35,10 +37,10 @@ describe('client of consoles', () => {
     socket.handlers.onBytes(Buffer.from('login: '));
     socket.handlers.onEnd({ code: 1006, reason: '' });
     console.listen({ onBytes: (bytes) => heard.push(String(bytes)), onEnd: (why) => heard.push(why) });
-    assert.deepEqual(heard, ['login: ', 'The connection was lost.']);
+    assert.deepEqual(heard, ['login: ', clientMessages.consoleConnectionLost()]);
   });
 
-  it('tells nobody of an end that was wanted', async () => {
+  it('does not report a close that the caller requested', async () => {
     const { client } = harness();
     const console = await client.open({ cluster: 'lab', node: 'pve1' });
     const ends: string[] = [];
@@ -47,15 +49,15 @@ describe('client of consoles', () => {
     assert.deepEqual(ends, []);
   });
 
-  it('names the proxy when only the websocket does not get through', async () => {
+  it('points to the proxy if only the WebSocket fails', async () => {
     const { client } = harness(new ClientError(fleetError('connectionReset', 'the connection was closed')));
     await assert.rejects(
       client.open({ cluster: 'lab', vmid: 201 }),
-      /did not get through \(the connection was closed\)\. A proxy in front of the server has to let websockets through/,
+      messagePattern(clientMessages.webSocketFailed, { reason: 'the connection was closed' }),
     );
   });
 
-  it('counts what is typed in bytes, and cuts what is pasted', () => {
+  it('measures input in bytes and splits long input into frames', () => {
     assert.deepEqual(typedFrames('ä\r').map(String), ['0:3:ä\r']);
     const pieces = typedFrames('x'.repeat(10_000)).map(String);
     assert.deepEqual(

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
+import { clientMessages } from '../../../src/client/clientMessages.ts';
 import { createFleetConnection } from '../../../src/client/fleetConnection.ts';
 import type { HttpClient, StreamHandlers } from '../../../src/client/httpClient.ts';
 import type { FleetErrorCode } from '../../../src/contract/model/fleetError.ts';
 import { FakeClock, settle } from '../../support/fakeClock.ts';
 import { buildCluster, buildSnapshot, builtAtMs } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
 interface OpenedStream {
   readonly headers: Readonly<Record<string, string>>;
@@ -68,21 +70,21 @@ const delta = (seq: number, changes: object = {}) => ({
 });
 
 describe('connection to an aggregator', () => {
-  it('asks for nothing before somebody watches', async () => {
+  it('sends no request until it is watched', async () => {
     const h = harness();
     await settle();
     assert.equal(h.streams.length, 0);
     assert.equal(h.connection.state.kind, 'idle');
   });
 
-  it('is live once the snapshot came, and takes deltas in order', async () => {
+  it('goes live after the snapshot and applies deltas in order', async () => {
     const h = await live();
     assert.equal(h.connection.state.kind, 'live');
     h.send('delta', delta(6, { clusters: [buildCluster('prod', { name: 'renamed' })] }));
     assert.equal(h.connection.store.list('clusters').get('cluster:prod')?.name, 'renamed');
   });
 
-  it('takes a snapshot cluster by cluster, and is live once all have come', async () => {
+  it('goes live once all parts of a snapshot have arrived', async () => {
     const h = harness();
     h.connection.watch();
     await settle();
@@ -102,7 +104,7 @@ describe('connection to an aggregator', () => {
     assert.deepEqual([...h.connection.store.list('clusters').keys()], ['cluster:a']);
     h.fail('connectionReset');
     await h.clock.advance(1_000);
-    assert.equal(h.last().headers['last-event-id'], undefined, 'half a picture is nothing to resume from');
+    assert.equal(h.last().headers['last-event-id'], undefined, 'a partial snapshot cannot be resumed');
     h.send('begin', buildSnapshot({ clusters: [a, b] }, { seq: 5, epoch: 'run' }));
     h.send('part', part(a));
     h.send('part', part(b));
@@ -111,7 +113,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.store.list('clusters').get('cluster:b')?.name, 'renamed');
   });
 
-  it('is live as well when the cluster that was still to come is no longer read', async () => {
+  it('goes live if the last pending cluster is removed', async () => {
     const h = harness();
     h.connection.watch();
     await settle();
@@ -122,7 +124,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.state.kind, 'live');
   });
 
-  it('asks for a whole picture after a gap, and shows nothing of the delta that does not fit', async () => {
+  it('discards an out-of-sequence delta and requests a full snapshot', async () => {
     const h = await live();
     h.send('delta', delta(8, { clusters: [buildCluster('prod', { name: 'from the future' })] }));
     await settle();
@@ -131,7 +133,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.store.list('clusters').get('cluster:prod')?.name, 'prod');
   });
 
-  it('resumes from its position after a broken stream, and keeps the picture meanwhile', async () => {
+  it('keeps its data and resumes from its position after the stream breaks', async () => {
     const h = await live();
     h.fail('connectionReset');
     assert.equal(h.connection.state.kind, 'waiting');
@@ -140,7 +142,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.last().headers['last-event-id'], 'run.5');
   });
 
-  it('takes no replayed delta for the present: after a gap the data is as old as it is', async () => {
+  it('does not update the clock offset from replayed deltas', async () => {
     const h = await live();
     const { store } = h.connection;
     const startMs = h.clock.now();
@@ -153,27 +155,27 @@ describe('connection to an aggregator', () => {
       serverTimeMs: builtAtMs,
     });
     assert.equal(store.list('clusters').get('cluster:prod')?.name, 'then');
-    assert.equal(store.clockOffsetMs, startMs - builtAtMs, 'a delta of ten minutes ago is not of now');
+    assert.equal(store.clockOffsetMs, startMs - builtAtMs, 'a replayed delta has an old timestamp');
     let reported = 0;
     store.onDidChange(({ changed }) => {
       reported += changed.size;
     });
-    // The server's clock was set 7 s forward meanwhile.
+    // Meanwhile, the server's clock was set forward by 7s.
     const serverTimeMs = h.clock.now() + 7_000;
     h.send('heartbeat', { epoch: 'run', seq: 6, serverTimeMs, intervalMs: 10_000 });
     assert.deepEqual([store.clockOffsetMs, reported], [-7_000, 1]);
     h.send('delta', { ...delta(7), serverTimeMs: h.clock.now() + 5_000 });
-    assert.equal(store.clockOffsetMs, -5_000, 'what comes after the heartbeat is of now again');
+    assert.equal(store.clockOffsetMs, -5_000, 'deltas after the heartbeat are current');
   });
 
-  it('takes no time from a heartbeat that belongs to another picture', async () => {
+  it('ignores the time of a heartbeat for another stream position', async () => {
     const h = await live();
     const before = h.connection.store.clockOffsetMs;
     h.send('heartbeat', { epoch: 'run', seq: 9, serverTimeMs: 0, intervalMs: 10_000 });
     assert.equal(h.connection.store.clockOffsetMs, before);
   });
 
-  it('notices a stream that went silent', async () => {
+  it('detects a stream that has stalled', async () => {
     const h = await live();
     await h.clock.advance(29_000);
     assert.equal(h.connection.state.kind, 'live');
@@ -181,7 +183,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.state.kind, 'waiting');
   });
 
-  it('notices by a heartbeat that it missed something', async () => {
+  it('detects a missed delta from a heartbeat', async () => {
     const h = await live();
     h.send('heartbeat', { epoch: 'run', seq: 9, serverTimeMs: 0, intervalMs: 10_000 });
     await settle();
@@ -190,7 +192,7 @@ describe('connection to an aggregator', () => {
   });
 
   for (const code of ['unauthorized', 'tlsUntrusted', 'tlsFingerprintMismatch', 'plainToTlsPort'] as const) {
-    it(`stops for good on ${code}: trying again by itself could only do harm`, async () => {
+    it(`halts on ${code} without retrying`, async () => {
       const h = await live();
       h.fail(code);
       await h.clock.advance(3_600_000);
@@ -201,12 +203,12 @@ describe('connection to an aggregator', () => {
   }
 
   for (const code of ['notOffered', 'redirected', 'htmlInsteadOfJson'] as const) {
-    it(`stops for good on ${code} at first, but waits patiently where the server was live`, async () => {
+    it(`halts on ${code} at first, but retries slowly if the server was live before`, async () => {
       const first = harness();
       first.connection.watch();
       await settle();
       first.fail(code);
-      // Without a stream, the reference is asked once; here nothing answers that either.
+      // Without a stream, the proxbox-api routes are tried once. They fail here too.
       await settle();
       if (code !== 'notOffered') assert.equal(first.connection.state.kind, 'halted');
 
@@ -227,7 +229,7 @@ describe('connection to an aggregator', () => {
     });
   }
 
-  it('waits as long as the server asks it to', async () => {
+  it('honors Retry-After', async () => {
     const h = await live();
     h.fail('rateLimited', 41);
     await h.clock.advance(40_000);
@@ -236,7 +238,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.streams.length, 2);
   });
 
-  it('never asks sooner than it would by itself, nor later than after some minutes', async () => {
+  it('clamps Retry-After between its own backoff and five minutes', async () => {
     const h = await live();
     for (let tries = 1; tries <= 10; tries += 1) {
       h.fail('rateLimited', 0);
@@ -255,7 +257,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.streams.length, 13);
   });
 
-  it('tries at once when asked to refresh while it waits', async () => {
+  it('reconnects immediately when refreshed during a backoff', async () => {
     const h = await live();
     h.fail('connectionRefused');
     await h.connection.refresh();
@@ -263,13 +265,13 @@ describe('connection to an aggregator', () => {
     assert.equal(h.streams.length, 2);
   });
 
-  it('takes over a server that started anew, and forgets what that one does not have', async () => {
+  it('replaces its data with the snapshot of a restarted server', async () => {
     const h = await live();
     h.send('snapshot', { ...buildSnapshot({ clusters: [buildCluster('lab')] }), epoch: 'second' });
     assert.deepEqual([...h.connection.store.list('clusters').keys()], ['cluster:lab']);
   });
 
-  it('pauses some seconds after the last watcher went, and keeps the picture', async () => {
+  it('pauses a few seconds after the last watcher is disposed, and keeps its data', async () => {
     const h = harness();
     const watch = h.connection.watch();
     await settle();
@@ -282,7 +284,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.store.list('clusters').size, 1);
   });
 
-  it('keeps the good rows of a snapshot with a bad one', async () => {
+  it('keeps the valid rows of a snapshot that has invalid ones', async () => {
     const h = harness();
     h.connection.watch();
     await settle();
@@ -291,7 +293,7 @@ describe('connection to an aggregator', () => {
     assert.equal(h.connection.store.list('clusters').size, 1);
   });
 
-  it('keeps a record whose newer form cannot be read, and calls it old until it can be', async () => {
+  it('keeps a record and marks it as outdated while its updates cannot be parsed', async () => {
     const h = await live();
     const { store } = h.connection;
     const changes: string[] = [];
@@ -310,13 +312,16 @@ describe('connection to an aggregator', () => {
     assert.deepEqual([store.list('clusters').size, store.isOutdated('cluster:prod')], [0, false]);
   });
 
-  it('refuses a server of a newer schema with words instead of misreading it', async () => {
+  it('rejects a newer schema version with an explanation', async () => {
     const h = harness();
     h.connection.watch();
     await settle();
     h.last().handlers.onOpen();
     h.send('snapshot', { ...buildSnapshot({}), schemaVersion: 99 });
     assert.ok(h.connection.state.kind === 'waiting');
-    assert.match(h.connection.state.error.message, /schema 99/);
+    assert.match(
+      h.connection.state.error.message,
+      messagePattern(clientMessages.newerSchema, { serverVersion: 99 }),
+    );
   });
 });

@@ -12,7 +12,7 @@ import {
   joinFleets,
 } from '../../support/fleetBuilders.ts';
 
-/** The cluster as a server reports it that has just begun. */
+/** Returns the cluster as a server reports it right after starting. */
 function unread(key: string, over: Partial<Cluster['freshness']> = {}): Cluster {
   const cluster = buildCluster(key);
   return {
@@ -38,7 +38,7 @@ function known(): FleetStore {
   return store;
 }
 
-/** The store after the server began anew and told that it has read nothing yet. */
+/** Returns the store after the server has restarted and has not polled any cluster yet. */
 function restarted(): FleetStore {
   const store = known();
   store.applySnapshot(
@@ -49,7 +49,7 @@ function restarted(): FleetStore {
 }
 
 describe('fleet store', () => {
-  it('keeps the picture when a server began anew and has read nothing yet', () => {
+  it('keeps its data while a restarted server has not polled yet', () => {
     const before = known();
     const store = restarted();
     for (const list of ['nodes', 'resources', 'guests', 'rules'] as const)
@@ -57,7 +57,7 @@ describe('fleet store', () => {
     assert.equal(store.list('clusters').get('cluster:prod')?.quorum.state, 'quorate');
   });
 
-  it('keeps the time of the last reading with it, so that it grows old, and the reason why it is not renewed', () => {
+  it('keeps the last success time and records the new poll error', () => {
     const store = restarted();
     const error = fleetError('timeout', 'no answer');
     store.applyDelta(
@@ -73,7 +73,7 @@ describe('fleet store', () => {
     assert.ok(store.list('guests').size > 0);
   });
 
-  it('forgets what is no longer there once the new server has read the cluster, and only that cluster', () => {
+  it("drops a cluster's outdated records once the restarted server has polled that cluster", () => {
     const store = restarted();
     const removed: string[] = [];
     store.onDidChange((change) => removed.push(...change.removed));
@@ -94,7 +94,7 @@ describe('fleet store', () => {
     assert.ok(removed.includes('node:prod/pve2') && !removed.includes('node:prod/pve1'));
   });
 
-  it('keeps a list that the new server could not read, until it can', () => {
+  it('keeps a list until the restarted server can load it', () => {
     const store = restarted();
     const cluster = buildCluster('prod');
     const failed = { state: 'failed', readAtMs: null, error: null, droppedRows: 0 } as const;
@@ -115,7 +115,7 @@ describe('fleet store', () => {
     assert.equal(store.idsOf('prod', 'guests').size, 0);
   });
 
-  it('drops a cluster that the new server does not know', () => {
+  it('drops a cluster that the restarted server does not have', () => {
     const store = known();
     store.applySnapshot(buildSnapshot({ clusters: [unread('lab')] }, { epoch: 'second', seq: 0 }), builtAtMs);
     assert.deepEqual([...store.list('clusters').keys()], ['cluster:lab']);
@@ -123,7 +123,7 @@ describe('fleet store', () => {
     assert.equal(store.idsOf('lab', 'nodes').size, 3);
   });
 
-  it('takes the same server at its word', () => {
+  it('applies an empty snapshot from the same server run', () => {
     const store = known();
     store.applySnapshot(
       buildSnapshot({ clusters: [unread('prod')] }, { epoch: 'first', seq: 10 }),

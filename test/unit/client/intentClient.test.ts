@@ -29,7 +29,7 @@ class FakeHttp implements HttpClient {
   dispose(): void {}
 }
 
-describe('client of the write side', () => {
+describe('the intent client', () => {
   let http: FakeHttp;
   let client: ReturnType<typeof createIntentClient>;
   beforeEach(() => {
@@ -37,7 +37,7 @@ describe('client of the write side', () => {
     client = createIntentClient(() => Promise.resolve(http));
   });
 
-  it('asks for a run by POST, bound to its plan, without waiting for its end', async () => {
+  it('starts a run with its plan hash, without waiting for it to finish', async () => {
     http.reply = { status: 202, body: { run_uuid: 'r 1', state: 'running' } };
     const run = await client.apply('lab', { runUuid: 'r 1', diffs: [], planHash: 'h' });
     assert.equal(run.state, 'running');
@@ -49,14 +49,14 @@ describe('client of the write side', () => {
     assert.equal(http.requests[1]?.path, '/intent/runs/r%201%2Fx/cancel');
   });
 
-  it('reads replies leniently: what is missing is not told and permits nothing', async () => {
+  it('treats missing fields and unknown permissions as not granted', async () => {
     http.reply = { status: 200, body: { actor: 'mira', permissions: ['view', 'of tomorrow'] } };
     const me = await client.me();
     assert.deepEqual(me.permissions, ['view']);
     assert.deepEqual([me.four_eyes, me.intent_available, me.writes_enabled], [false, false, null]);
   });
 
-  it('tells a refusal with its reason and words', async () => {
+  it('reports a rejection with its reason and message', async () => {
     http.reply = { status: 409, body: { reason: 'target_mismatch', detail: 'Not that guest.' } };
     await assert.rejects(client.approveDeletion(1, { vmid: 1, node: 'a', kind: 'qemu' }), (error: Error) => {
       assert.ok(error instanceof RefusedByServer);
@@ -75,7 +75,7 @@ describe('client of the write side', () => {
     await assert.rejects(client.settings(), /The store cannot be used\. Look first\./);
   });
 
-  it('tells a wrong key and an unreadable reply as failures of the connection', async () => {
+  it('reports a wrong key and an invalid response as connection failures', async () => {
     for (const reply of [
       { status: 401, body: { detail: 'Invalid API key' } },
       { status: 200, body: 'no json' },
@@ -86,14 +86,14 @@ describe('client of the write side', () => {
     }
   });
 
-  it('knows a run that is not there from a server that is not', async () => {
+  it('distinguishes an unknown run from a server failure', async () => {
     http.reply = { status: 404, body: { reason: 'run_unknown', detail: 'no run' } };
     assert.equal(await client.run('r-1'), null);
     http.reply = { status: 500, body: '' };
     await assert.rejects(client.run('r-1'));
   });
 
-  it('follows a run and goes on from the last event', async () => {
+  it('follows a run and resumes from the last event', async () => {
     const seen: string[] = [];
     const listeners = {
       onRun: ({ state }: { state: string }) => seen.push(`run ${state}`),

@@ -5,8 +5,8 @@ import { clusterRow, oldServer, quorumRow, ServerError, summaryPath } from './ol
 const names = ['lab', 'prod', 'edge'];
 
 /**
- * A published server with three endpoints, one cluster behind each. It logs in to all that a request is about, and passes on
- * what the first one that cannot be used answered.
+ * Simulates a proxbox-api server with three endpoints and one cluster each. It logs in to every selected endpoint and
+ * forwards the first failure.
  */
 function server(tellsOrigin = true) {
   const refused = new Map<number, number>();
@@ -47,8 +47,8 @@ function server(tellsOrigin = true) {
   return { connection, clock, asked, answers, refused, shown };
 }
 
-describe('an endpoint that the published server cannot log in to', () => {
-  it('is the trouble of its cluster, and the others stay live', async () => {
+describe('an endpoint that proxbox-api cannot log in to', () => {
+  it('fails only its own cluster', async () => {
     const { connection, clock, refused, shown } = server();
     connection.watch();
     await settle();
@@ -65,7 +65,7 @@ describe('an endpoint that the published server cannot log in to', () => {
     assert.deepEqual(shown(), ['edge quorate', 'lab quorate', 'prod quorate']);
   });
 
-  it('is left out of what is asked, and tried beside it', async () => {
+  it('is excluded from polls and probed separately', async () => {
     const { connection, clock, refused, asked } = server();
     refused.set(2, 404);
     connection.watch();
@@ -78,7 +78,7 @@ describe('an endpoint that the published server cannot log in to', () => {
     ]);
   });
 
-  it('is shown under its own name where it never answered, and also when no other works', async () => {
+  it('is shown under its own name if it never responded, even when all endpoints fail', async () => {
     const { connection, refused, shown } = server();
     for (const id of [1, 2, 3]) refused.set(id, 401);
     connection.watch();
@@ -87,7 +87,7 @@ describe('an endpoint that the published server cannot log in to', () => {
     assert.deepEqual(shown(), ['at-edge unauthorized', 'at-lab unauthorized', 'at-prod unauthorized']);
   });
 
-  it('is found by what is missing where the server does not say which cluster is behind it', async () => {
+  it('is matched with the missing cluster if the server does not report its cluster', async () => {
     const { connection, clock, refused, shown } = server(false);
     connection.watch();
     await settle();
@@ -98,7 +98,7 @@ describe('an endpoint that the published server cannot log in to', () => {
     assert.deepEqual(shown(), ['edge quorate', 'lab timeout', 'prod quorate']);
   });
 
-  it('hides no refusal of our own key', async () => {
+  it('does not hide a rejection of the API key', async () => {
     const { connection, clock, refused, answers } = server();
     connection.watch();
     await settle();

@@ -49,7 +49,7 @@ export const guestRow = {
   hastate: 'started',
 };
 
-/** An answer with an error status. */
+/** A response with an error status. */
 export class ServerError extends Error {
   readonly status: number;
   readonly detail: unknown;
@@ -61,7 +61,7 @@ export class ServerError extends Error {
   }
 }
 
-/** An aggregator of the first generation: reference routes only. */
+/** Simulates a proxbox-api server, which has no fleet routes. */
 export function oldServer(answers: Record<string, unknown>) {
   const clock = new FakeClock();
   const asked: string[] = [];
@@ -101,7 +101,7 @@ export function oldServer(answers: Record<string, unknown>) {
 }
 
 export const summaryPath = '/proxmox/cluster/ha/summary';
-/** Answers of a server with one healthy cluster. */
+/** Returns the responses of a server with one healthy cluster. */
 export const good = () => ({
   '/version': { version: '0.0.11' },
   [summaryPath]: {

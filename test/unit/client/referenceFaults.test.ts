@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { clientMessages } from '../../../src/client/clientMessages.ts';
+import { placementStateMessages } from '../../../src/domain/states/placementStateMessages.ts';
 import { ruleState } from '../../../src/domain/states/placementStates.ts';
 import { settle } from '../../support/fakeClock.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import {
   clusterRow,
   good,
@@ -25,7 +28,7 @@ const rule = {
 const base = { status: [quorumRow, serviceRow], groups: [], resources: [], rules: [rule], errors: [] };
 const other = { ...guestRow, id: 'qemu/200', vmid: 200, name: 'web', hastate: null };
 
-/** Polls once with a good picture, then with what is given. */
+/** Polls once with healthy responses, then with the given ones. */
 async function afterGood(answers: Answers) {
   const server = oldServer({
     ...good(),
@@ -52,8 +55,8 @@ function reported({ connection }: ReturnType<typeof oldServer>) {
   return { connection, store, cluster, sections: cluster?.sections };
 }
 
-describe('a polled cluster of which a part failed', () => {
-  it('keeps HA resources and rules whose section the summary calls failed, and calls no guest unmanaged', async () => {
+describe('a polled cluster with a failed section', () => {
+  it('keeps its HA resources and rules, and reports no guest as unmanaged', async () => {
     const { store, sections, cluster } = await afterGood({
       [summaryPath]: {
         ...base,
@@ -74,7 +77,7 @@ describe('a polled cluster of which a part failed', () => {
     assert.equal(cluster?.freshness.error, null);
   });
 
-  it('keeps guests whose list came as an error row', async () => {
+  it('keeps its guests if their list is an error row', async () => {
     const { store, sections } = await afterGood({
       [resourcesPath]: [{ lab: [{ status: 'error: it timed out', error: 'it timed out' }] }],
     });
@@ -83,7 +86,7 @@ describe('a polled cluster of which a part failed', () => {
     assert.equal(store.list('guests').size, 2);
   });
 
-  it('keeps when a failing part was read, and since when it fails', async () => {
+  it("keeps the section's last read time and the start time of the failure", async () => {
     const broken = { [statusPath]: [{ name: 'lab', error: 'it timed out' }] };
     const { sections, connection } = await afterGood(broken);
     assert.equal(sections?.status.state, 'failed');
@@ -94,7 +97,7 @@ describe('a polled cluster of which a part failed', () => {
     assert.ok(connection.store.list('nodes').has('node:lab/pve1'));
   });
 
-  it('takes an empty list beside a failed status for a failure where the server has no error entries', async () => {
+  it('treats an empty list as failed if the status failed and the server has no error entries', async () => {
     const { store, sections } = await afterGood({
       [summaryPath]: {
         status: [{ cluster_name: 'lab', status: 'error: gone' }],
@@ -107,7 +110,7 @@ describe('a polled cluster of which a part failed', () => {
     assert.ok(store.list('rules').has('rule:lab/apart'));
   });
 
-  it('counts rows that nobody understands, and then calls no guest unmanaged', async () => {
+  it('counts invalid rows, and then reports no guest as unmanaged', async () => {
     const { store, sections } = await atOnce({
       [summaryPath]: { ...base, resources: ['odd', { cluster_name: 'lab', sid: 7 }] },
       [resourcesPath]: [{ lab: [other, 'odd', { type: 'qemu', vmid: 'x' }] }],
@@ -117,7 +120,7 @@ describe('a polled cluster of which a part failed', () => {
     assert.equal(store.list('guests').get('guest:lab/200')?.haManaged, 'unknown');
   });
 
-  it('calls HA never used only when the whole status says so', async () => {
+  it('reports HA as never used only if the status list is complete', async () => {
     const whole = await atOnce({});
     assert.equal(whole.cluster?.master.state, 'never');
     const odd = await atOnce({
@@ -128,10 +131,10 @@ describe('a polled cluster of which a part failed', () => {
   });
 });
 
-describe('a polled server of which an answer failed', () => {
+describe('a polled server with a failing route', () => {
   const broken = { [statusPath]: new ServerError(502, 'lab'), [resourcesPath]: new ServerError(502, 'lab') };
 
-  it('still tells quorum and HA from its summary', async () => {
+  it('still reports quorum and HA from its summary', async () => {
     const { connection, cluster, store } = await atOnce({
       ...broken,
       [summaryPath]: { ...base, status: [{ ...quorumRow, quorate: false }, serviceRow] },
@@ -142,21 +145,21 @@ describe('a polled server of which an answer failed', () => {
     assert.ok(store.list('resources').has('ha:lab/vm:100'));
   });
 
-  it('keeps what the failing answers told before', async () => {
+  it('keeps the previous data of the failing routes', async () => {
     const { store, cluster } = await afterGood(broken);
     assert.ok(store.list('nodes').has('node:lab/pve1'));
     assert.equal(store.list('guests').size, 2);
     assert.equal(cluster?.freshness.consecutiveFailures, 0);
   });
 
-  it('keeps its clusters, as failing, when the summary fails', async () => {
+  it('keeps its clusters and marks them as failing if the summary fails', async () => {
     const { cluster, store } = await afterGood({ [summaryPath]: new ServerError(502, 'boom') });
     assert.equal(cluster?.freshness.consecutiveFailures, 1);
     assert.equal(cluster?.sections.haStatus.state, 'failed');
     assert.ok(store.list('rules').has('rule:lab/apart'));
   });
 
-  it('is a failure of the connection when nothing could be read or the key is refused', async () => {
+  it('fails the connection if every route fails or the key is rejected', async () => {
     const none = await afterGood({ ...broken, [summaryPath]: new ServerError(502, 'boom') });
     assert.equal(none.connection.state.kind, 'waiting');
     assert.equal(none.store.list('guests').size, 2);
@@ -164,15 +167,15 @@ describe('a polled server of which an answer failed', () => {
     assert.equal(refused.connection.state.kind, 'halted');
   });
 
-  it('takes an answer that is no list for a failure, not for an empty one', async () => {
+  it('treats a response that is not a list as a failure, not as empty', async () => {
     const { store, sections } = await afterGood({ [resourcesPath]: { detail: 'maintenance' } });
     assert.equal(sections?.resources.error?.code, 'unexpectedShape');
     assert.equal(store.list('guests').size, 2);
   });
 });
 
-describe('odd words of a polled server', () => {
-  it('stay unknown, also where they name what every object has', async () => {
+describe('unrecognized states from a polled server', () => {
+  it('are unknown, even if they match an object prototype key', async () => {
     const row = (type: string, word: string) => ({
       cluster_name: 'lab',
       type,
@@ -189,17 +192,17 @@ describe('odd words of a polled server', () => {
   });
 });
 
-describe('what the polled reference does not tell', () => {
-  it('is not made up: a rule without told conflicts is not called in force', async () => {
+describe('data that proxbox-api does not report', () => {
+  it('does not show a rule as active while its conflicts are unknown', async () => {
     const { store } = await atOnce({ [summaryPath]: base });
     const polled = store.list('rules').get('rule:lab/apart');
     assert.ok(polled !== undefined);
     assert.equal(ruleState(polled).tone, 'unknown');
-    assert.equal(ruleState({ ...polled, disabled: true }).label, 'disabled');
-    assert.equal(ruleState({ ...polled, conflictsTold: true }).label, 'in force');
+    assert.equal(ruleState({ ...polled, disabled: true }).code, placementStateMessages.disabled.code);
+    assert.equal(ruleState({ ...polled, conflictsTold: true }).code, placementStateMessages.active.code);
   });
 
-  it('keeps since when HA is disarmed from poll to poll', async () => {
+  it('keeps the disarm time across polls', async () => {
     const fencing = { cluster_name: 'lab', type: 'fencing', status: 'disarmed, resource mode: freeze (x)' };
     const server = oldServer({ ...good(), [summaryPath]: { ...base, status: [quorumRow, fencing] } });
     server.connection.watch();
@@ -215,10 +218,10 @@ describe('what the polled reference does not tell', () => {
   });
 });
 
-describe('polled clusters of one name', () => {
+describe('polled clusters with the same name', () => {
   const lone = { ...clusterRow, mode: 'standalone' };
 
-  it('are not merged: nothing of them is told, and why', async () => {
+  it('are reported as failing instead of being merged', async () => {
     for (const answers of [
       { [summaryPath]: { ...base, status: [quorumRow, { ...quorumRow, quorate: false }] } },
       { [statusPath]: [lone, lone] },
@@ -226,23 +229,26 @@ describe('polled clusters of one name', () => {
     ]) {
       const { cluster, store } = await atOnce(answers);
       assert.equal(cluster?.quorum.state, 'unknown');
-      assert.match(cluster?.freshness.error?.message ?? '', /several clusters called lab/);
+      assert.match(
+        cluster?.freshness.error?.message ?? '',
+        messagePattern(clientMessages.ambiguousCluster, { name: 'lab' }),
+      );
       assert.equal(store.list('guests').size, 0);
       const later = await afterGood(answers);
       assert.equal(later.cluster?.quorum.state, 'unknown');
     }
   });
 
-  it('are one when everything about them is told once', async () => {
+  it('are one cluster if every response lists it once', async () => {
     const { cluster } = await atOnce({});
     assert.equal(cluster?.quorum.state, 'quorate');
   });
 });
 
-describe('a polled lone node', () => {
+describe('a polled single node', () => {
   const lone = { ...clusterRow, mode: 'standalone' };
 
-  it('is standalone, unless HA says that there is no quorum', async () => {
+  it('is standalone unless HA reports a loss of quorum', async () => {
     assert.equal((await atOnce({ [statusPath]: [lone] })).cluster?.quorum.state, 'standalone');
     const lost = { ...base, status: [{ ...quorumRow, quorate: false }] };
     assert.equal(
@@ -251,7 +257,7 @@ describe('a polled lone node', () => {
     );
   });
 
-  it('is not what a cluster becomes by one odd reply', async () => {
+  it('does not replace a known cluster after one unexpected response', async () => {
     const { cluster } = await afterGood({
       [statusPath]: [lone],
       [summaryPath]: { ...base, status: [serviceRow] },

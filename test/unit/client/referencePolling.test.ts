@@ -12,7 +12,7 @@ import {
 } from './oldServer.ts';
 
 describe('a server without fleet routes', () => {
-  it('is polled, and its reference becomes records', async () => {
+  it('is polled, and its responses become records', async () => {
     const { connection } = oldServer(good());
     connection.watch();
     await settle();
@@ -21,13 +21,13 @@ describe('a server without fleet routes', () => {
     const { store } = connection;
     const cluster = store.list('clusters').get('cluster:lab');
     assert.equal(cluster?.quorum.state, 'quorate');
-    assert.equal(cluster?.quorum.votes, null, 'votes are not told there, so they are not known');
+    assert.equal(cluster?.quorum.votes, null, 'proxbox-api does not report votes');
     assert.equal(store.list('nodes').get('node:lab/pve1')?.lrm?.state, 'maintenance');
     assert.equal(store.list('resources').get('ha:lab/vm:100')?.maxRestart, 0, 'zero stays zero');
     assert.equal(store.list('guests').get('guest:lab/100')?.haManaged, 'managed');
   });
 
-  it('keeps the moment at which HA was first seen disarmed, and a node lost, over all further polls', async () => {
+  it('keeps the times when HA was first seen disarmed and a node offline', async () => {
     const answers = good();
     const { connection, clock } = oldServer(answers);
     connection.watch();
@@ -49,7 +49,7 @@ describe('a server without fleet routes', () => {
     assert.deepEqual([node?.lostSinceMs, node?.lastOnlineMs], [readMs + 15_000, readMs]);
   });
 
-  it('is asked again after the interval, and not while nobody watches', async () => {
+  it('is polled at the interval, and only while watched', async () => {
     const { connection, clock, asked } = oldServer(good());
     const watch = connection.watch();
     await settle();
@@ -61,7 +61,7 @@ describe('a server without fleet routes', () => {
     assert.equal(asked.length, 2 * perPoll);
   });
 
-  it('does not make a cluster quorate that has no quorum row, whatever its cluster status says', async () => {
+  it('does not report quorum without a quorum row, regardless of the cluster status', async () => {
     const answers = good();
     answers[summaryPath] = {
       ...answers[summaryPath],
@@ -73,7 +73,7 @@ describe('a server without fleet routes', () => {
     assert.equal(connection.store.list('clusters').get('cluster:lab')?.quorum.state, 'unknown');
   });
 
-  it('keeps the last picture of a cluster that turns into an error row, with the reason', async () => {
+  it('keeps the data of a cluster that becomes an error row, with the error', async () => {
     const { connection, clock, answers } = oldServer(good());
     connection.watch();
     await settle();
@@ -91,7 +91,7 @@ describe('a server without fleet routes', () => {
     assert.equal(store.list('clusters').get('cluster:lab')?.freshness.error?.message, 'it timed out');
   });
 
-  it('sees by the resource rows that a node was lost while membership cannot be read', async () => {
+  it('detects an offline node from the resource rows while the member list is unavailable', async () => {
     const nodeRow = (status: string) => ({ id: 'node/pve1', type: 'node', node: 'pve1', status });
     const answers: Record<string, unknown> = good();
     answers['/proxmox/cluster/resources'] = [{ lab: [nodeRow('online'), guestRow] }];
@@ -108,7 +108,7 @@ describe('a server without fleet routes', () => {
     assert.equal(later?.lostSinceMs, clock.now() - 15_000);
   });
 
-  it('shows guests and nodes without the HA routes, and says that HA is not offered', async () => {
+  it('shows guests and nodes without the HA routes, and reports HA as unsupported', async () => {
     const answers: Record<string, unknown> = good();
     delete answers[summaryPath];
     const { connection } = oldServer(answers);
@@ -119,7 +119,7 @@ describe('a server without fleet routes', () => {
     assert.equal(connection.store.list('clusters').get('cluster:lab')?.quorum.state, 'unknown');
   });
 
-  it('tells of a guest what it has, and that the rest is not offered', async () => {
+  it('returns the known details of a guest and marks the rest as unsupported', async () => {
     const { connection } = oldServer(good());
     connection.watch();
     await settle();

@@ -17,7 +17,7 @@ import {
 
 const position = { epoch: 'run', seq: 1 };
 
-/** A cluster with some guests, of which every other is an HA resource. */
+/** Builds a cluster in which every other guest is an HA resource. */
 function picture(key: string, vmids: readonly number[], status = 'running'): FleetRecords {
   const own = { cluster: key };
   return {
@@ -42,7 +42,7 @@ function contents(store: FleetStore): unknown {
   return fleetListNames.map((name) => [...store.list(name)].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The parts of a cluster as a client reads them from the stream. */
+/** Returns the parts of a cluster as a client parses them from the stream. */
 function partsOf(key: string, records: FleetRecords) {
   const parts: ReturnType<typeof fleetPartSchema.parse>[] = [];
   const parser = new EventStreamParser(({ data }) => parts.push(fleetPartSchema.parse(JSON.parse(data))));
@@ -52,8 +52,8 @@ function partsOf(key: string, records: FleetRecords) {
 
 const range = (from: number, count: number): number[] => Array.from({ length: count }, (_, at) => from + at);
 
-describe('a snapshot that comes cluster by cluster', () => {
-  it('makes the same picture as a whole one, whatever was known and whatever changes meanwhile', () => {
+describe('a snapshot that is sent cluster by cluster', () => {
+  it('produces the same data as a single snapshot, with any previous data and concurrent deltas', () => {
     for (let seed = 1; seed <= 15; seed += 1) {
       const { between } = createRandom(seed);
       const random = (below: number): number => between(0, below - 1);
@@ -67,7 +67,7 @@ describe('a snapshot that comes cluster by cluster', () => {
       const head = buildSnapshot(joined(now.values()), { epoch: 'run', seq });
       store.beginParts(head, builtAtMs);
       for (const key of keys) {
-        // One of them changes before the next comes, and may be one that came or one that did not.
+        // Before each cluster is sent, a random one changes, whether or not it was already sent.
         const changed = keys[random(keys.length)] ?? 'b';
         const gone = now.get(changed)?.guests.at(-1);
         const added = picture(changed, [900 + random(9)], 'stopped');
@@ -96,7 +96,7 @@ describe('a snapshot that comes cluster by cluster', () => {
     }
   });
 
-  it('shows a cluster once everything of it is there, and says until then that it is missing', () => {
+  it('shows a cluster only once all of its parts have arrived', () => {
     const store = new FleetStore();
     const records = picture('a', range(100, 450));
     store.beginParts(buildSnapshot(records), builtAtMs);
@@ -109,7 +109,7 @@ describe('a snapshot that comes cluster by cluster', () => {
     assert.deepEqual([store.isMissingClusters, store.list('clusters').size], [false, 1]);
   });
 
-  it('waits for no cluster that is no longer read, and keeps nothing of it', () => {
+  it('stops waiting for a removed cluster and drops its records', () => {
     const store = new FleetStore();
     const all = joined([picture('a', range(100, 3)), picture('b', range(200, 3))]);
     store.applySnapshot(buildSnapshot(all, { epoch: 'run', seq: 0 }), builtAtMs);
@@ -124,7 +124,7 @@ describe('a snapshot that comes cluster by cluster', () => {
     );
   });
 
-  it('empties no cluster that a server which began anew has not read yet', () => {
+  it('keeps the records of a cluster that a restarted server has not polled yet', () => {
     const store = new FleetStore();
     const records = picture('a', range(100, 10));
     store.applySnapshot(buildSnapshot(records, { epoch: 'first' }), builtAtMs);

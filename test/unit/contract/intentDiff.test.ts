@@ -1,18 +1,19 @@
 import assert from 'node:assert/strict';
 import { redactText } from '../../../src/base/redact.ts';
 import { type IntentDiff, readDiff } from '../../../src/contract/intent/diff.ts';
+import { intentValidationMessages } from '../../../src/contract/intent/intentValidationMessages.ts';
 
-describe('a change with its target in two places', () => {
+describe('a change that names its target twice', () => {
   const read = (fields: Partial<IntentDiff>) =>
     readDiff({ op: 'update', kind: 'qemu', payload: { vmid: 105, node: 'pve1' }, ...fields }, 0);
 
-  it('is read when both say the same', () => {
+  it('is accepted if both match', () => {
     const diff = read({ desired_vmid: 105, proxmox_node: 'pve1' });
     assert.ok('payload' in diff);
     assert.equal(diff.payload.vmid, 105);
   });
 
-  it('is refused when they differ, because either may be the guest that was meant', () => {
+  it('is rejected if they differ', () => {
     for (const [fields, path] of [
       [{ desired_vmid: 106 }, 'payload.vmid'],
       [{ proxmox_node: 'pve2' }, 'payload.node'],
@@ -24,11 +25,14 @@ describe('a change with its target in two places', () => {
   });
 });
 
-describe('a change with a field that does not exist', () => {
-  it('names it in words that survive the removal of secrets', () => {
+describe('a change with an unknown field', () => {
+  it('names the field in a message that survives redaction', () => {
     const payload = { vmid: 140, node: 'pve1', cloud_init: { password: 'hunter2' } };
     const diff = readDiff({ op: 'create', kind: 'qemu', payload }, 0);
     assert.ok('problem' in diff);
-    assert.equal(redactText(diff.problem.message), 'unknown field (payload.cloud_init.password)');
+    assert.equal(
+      redactText(diff.problem.message),
+      `${intentValidationMessages.unknownField()} (payload.cloud_init.password)`,
+    );
   });
 });

@@ -3,8 +3,8 @@ import { isPveTokenId, parsePveToken, pveTokenText } from '../../../src/contract
 
 const secret = '11111111-2222-3333-4444-555555555555';
 
-describe('an API token of Proxmox', () => {
-  it('is taken apart where its secret begins, whatever the name of the user holds', () => {
+describe('a Proxmox API token', () => {
+  it('is split at the start of its secret, whatever the user name contains', () => {
     for (const id of [
       'root@pam!console',
       'jane.doe@example.com@entra!console',
@@ -14,7 +14,7 @@ describe('an API token of Proxmox', () => {
       assert.deepEqual(parsePveToken(`${id}=${secret}`), { id, secret });
   });
 
-  it('is found in what people copy: quotes, blanks, the header', () => {
+  it('is accepted with quotes, whitespace or the header name', () => {
     const token = `root@pam!console=${secret}`;
     for (const text of [
       ` ${token}\n`,
@@ -26,7 +26,7 @@ describe('an API token of Proxmox', () => {
       assert.equal(pveTokenText(parsePveToken(text) ?? { id: '', secret: '' }), token, text);
   });
 
-  it('is neither an id alone nor a text without realm, name or secret', () => {
+  it('is rejected without a realm, name or secret', () => {
     for (const text of [
       'root@pam!console',
       'root!console=x',
@@ -37,7 +37,7 @@ describe('an API token of Proxmox', () => {
       assert.equal(parsePveToken(text), null, text);
   });
 
-  it('has an id with user, realm and name', () => {
+  it('has an ID with a user, realm and name', () => {
     for (const id of ['root@pam!console', 'jane.doe@example.com@entra!console'])
       assert.equal(isPveTokenId(id), true, id);
     for (const id of ['root@pam', 'root!console', '@pam!console', 'root@pam!', `root@pam!console=${secret}`])

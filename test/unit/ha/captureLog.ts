@@ -1,6 +1,6 @@
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 
-/** A frame of a recorded run, as far as the replay of its log needs it. */
+/** The fields of a recorded frame that the replay needs. */
 export interface Frame {
   readonly log?: readonly string[];
   readonly rows: readonly Readonly<Record<string, unknown>>[];
@@ -15,7 +15,7 @@ export interface TimedCommand {
 
 type Fields = Readonly<Record<string, string>>;
 
-/** What the HA daemons write into their log, and the event that it is in a scenario. The first that matches counts. */
+/** Maps the log lines of the HA daemons to scenario events. The first match wins. */
 const messages: readonly (readonly [RegExp, (...parts: string[]) => readonly [string, Fields]])[] = [
   [/^execute (.*)$/, (command) => ['execute', { command }]],
   [/^status change (\S+) => (\S+)$/, (from, to) => ['agent-state', { from, to }]],
@@ -71,7 +71,7 @@ function pairOf(text: string): [string, string] {
   return [name, value];
 }
 
-/** The event that a line of a log is; `null` for a mere notice. */
+/** Converts a log line to an event. Returns `null` for an informational line. */
 export function eventOfLine(line: string): HaEvent | null {
   const [, level, seconds, source = '', text = ''] = /^(\w+)\s+(\d+)\s+(\S+): (.*)$/.exec(line.trim()) ?? [];
   const t = Number(seconds);
@@ -84,14 +84,14 @@ export function eventOfLine(line: string): HaEvent | null {
   return level === 'err' || level === 'warn' ? { t, source, event: level } : null;
 }
 
-/** Everything that a run told, in order. */
+/** Returns all events of a recorded run, in order. */
 export function eventsOfFrames(frames: readonly Frame[]): HaEvent[] {
   return frames.flatMap(({ log = [] }) => log).flatMap((line) => eventOfLine(line) ?? []);
 }
 
 /**
- * Batches of a command list that bring commands to their times: a batch is taken every hundred seconds from the
- * twentieth on, and a delay puts the next one off until the fifth round after its end.
+ * Groups commands into batches that run at the recorded times. A batch runs every 100s starting at 20s, and a delay
+ * postpones the next batch until the fifth round after it ends.
  */
 export function batchesAt(commands: readonly TimedCommand[]): string[][] {
   const batches: string[][] = [];
@@ -100,7 +100,7 @@ export function batchesAt(commands: readonly TimedCommand[]): string[][] {
     const batch = commands.filter(({ t }) => t === nowS).map(({ command }) => command);
     batches.push(batch);
     const delayS = Math.max(0, ...batch.map((command) => Number(/^delay (\d+)$/.exec(command)?.[1] ?? 0)));
-    // The round that takes the batch is counted before the delay, so that four more are to come after it.
+    // The round that runs the batch counts before the delay, so four more follow it.
     nowS = delayS === 0 ? nowS + 100 : nowS + Math.ceil(delayS / 20) * 20 + 80;
   }
   return batches;

@@ -6,22 +6,22 @@ import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 import { batchesAt, eventsOfFrames, type Frame } from './captureLog.ts';
 
-/** Recorded API answers lie beside the project on machines that have them; they hold the daemons' log as well. */
+/** Recorded API responses with the daemons' logs. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** Guests that were dummies failing on purpose while it was recorded. */
+/** Guests that were set up to fail during the recording. */
 const dummies = /\bvm:(190|401|1001|120)\b/g;
 
-/** What the answers do not report about the nodes: which of them runs an old release. */
+/** The nodes that ran an old release, which the responses do not show. */
 const oldNodes: Readonly<Record<string, readonly string[]>> = { '13-group-to-rule-migration.json': ['pve3'] };
 
 function rowsOf(value: unknown): readonly Row[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Plays what a capture recorded, from the boot of the cluster on. */
+/** Replays a capture from the boot of the cluster. */
 function replay(file: string, frames: readonly Frame[], reported: readonly HaEvent[]): ClusterSim {
   const answers = frames[0]?.changed ?? {};
   const nodes = rowsOf(answers['/nodes']).map(({ node }) => String(node));
@@ -43,10 +43,10 @@ function replay(file: string, frames: readonly Frame[], reported: readonly HaEve
         ]),
       ),
       service_config: servicesOf(answers),
-      // Before the migration the rules that are listed are those of the groups.
+      // Before the migration, the listed rules are derived from the groups.
       rules: groups.length > 0 ? [] : sectionsOf(answers['/cluster/ha/rules'], 'rule'),
       groups,
-      // The scheduler for static load was absent while it was recorded: nodes without figures come to the same.
+      // The static load scheduler was unavailable during the recording. Nodes without metrics have the same effect.
       datacenter: {
         crs: JSON.stringify(frames[0]?.rows).includes('static load CRS') ? { ha: 'static' } : {},
       },
@@ -57,12 +57,12 @@ function replay(file: string, frames: readonly Frame[], reported: readonly HaEve
   return sim;
 }
 
-/** As it was recorded: with the dummies under the names of guests. */
+/** Renames the failing dummies back to their recorded guest IDs. */
 function recorded<T>(value: T): T {
   return JSON.parse(JSON.stringify(value).replaceAll('fa:', 'vm:'));
 }
 
-/** Records without clocks and the names of single jobs, which differ from run to run. */
+/** Removes timestamps and job IDs, which differ between runs. */
 function withoutNames({ timestamp, ...record }: Row): Row {
   const services = Object.entries((record.service_status ?? {}) as Record<string, Row>).map(
     ([sid, { uid, ...service }]) => [sid, service],
@@ -75,7 +75,7 @@ function withoutNames({ timestamp, ...record }: Row): Row {
   };
 }
 
-/** What a local manager reported at last, with its results in an order that does not hang on the names of jobs. */
+/** Returns an LRM's last report, with its results sorted independently of job IDs. */
 function lastReport({ state, mode, results }: Row): Row {
   const ends = Object.values(results as Record<string, Row>).map(
     ({ sid, state: job, exit_code }) => `${sid} ${job} ${exit_code}`,
@@ -99,10 +99,10 @@ function sectionsOf(value: unknown, idField: string): Row[] {
 }
 
 describe('recorded logs of the HA daemons', () => {
-  // Two captures hold states that were written by hand: nothing ran.
+  // Two captures contain handwritten states and have no log.
   const files = jsonFilesOrSkip(folder).filter((name) => /^\d/.test(name) && !/^1[89]-/.test(name));
   for (const file of files)
-    it(`${file} is told again, line by line, and ends with the same records`, () => {
+    it(`${file} replays line by line and ends with the same records`, () => {
       const frames = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Frame[];
       const reported = eventsOfFrames(frames);
       const firstS = reported[0]?.t ?? 0;

@@ -7,7 +7,7 @@ const states = (events: readonly string[], sid: string): string[] =>
   events.filter((text) => text.includes(` service-state ${sid} `));
 
 describe('the simulated HA stack', () => {
-  it('starts services where they are configured, each on the turn of its node', () => {
+  it("starts each service on its configured node during that node's turn", () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' }, 'vm:102': { node: 'node3' } },
       cmdlist: [switchOn],
@@ -20,7 +20,7 @@ describe('the simulated HA stack', () => {
     assert.ok(events.includes('22 node2/crm agent-state wait_for_quorum slave'));
   });
 
-  it('fences a node that fell off the network after its watchdog reset it, and recovers its services', () => {
+  it('fences a disconnected node after its watchdog resets it, and recovers its services', () => {
     const events = play({
       service_config: { 'vm:103': { node: 'node3', state: 'started' } },
       cmdlist: [switchOn, ['network node3 off']],
@@ -41,7 +41,7 @@ describe('the simulated HA stack', () => {
     ]);
   });
 
-  it('does nothing without quorum, and its watchdogs reset the rest', () => {
+  it('resets the remaining nodes by watchdog without quorum, and fences none', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [switchOn, ['power node2 off', 'power node3 off']],
@@ -51,7 +51,7 @@ describe('the simulated HA stack', () => {
     assert.ok(!events.some((text) => text.includes('fence-')));
   });
 
-  it('keeps a service apart from another even when that leaves it waiting', () => {
+  it('keeps services apart even if one then has no node', () => {
     const events = play({
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },
@@ -67,7 +67,7 @@ describe('the simulated HA stack', () => {
     assert.ok(!events.some((text) => text.includes('service-recover vm:103')));
   });
 
-  it('takes rules about unknown nodes and services, and priorities that are no numbers, as Proxmox does', () => {
+  it('handles unknown nodes, unknown services and invalid priorities in rules as Proxmox does', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       rules: [
@@ -82,7 +82,7 @@ describe('the simulated HA stack', () => {
     assert.ok(!events.some((text) => / err$/.test(text)));
   });
 
-  it('leaves out contradicting rules, all of them', () => {
+  it('ignores all rules that conflict', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       rules: [
@@ -96,7 +96,7 @@ describe('the simulated HA stack', () => {
     ]);
   });
 
-  it('ends with an error of the hardware when it is told what cannot be done', () => {
+  it('ends with a hardware error on an invalid command', () => {
     const commands = [
       'power node9 on',
       'power node1',
@@ -113,7 +113,7 @@ describe('the simulated HA stack', () => {
       assert.match(play({ service_config: {}, cmdlist: [[command]] }).at(-1) ?? '', /^20 hardware err$/);
   });
 
-  it('tells the first difference from what was expected, with its time', () => {
+  it('reports the first difference from the expected events, with its time', () => {
     const scenario = {
       hardware_status: hardwareOf(3),
       manager_status: {},
@@ -126,7 +126,7 @@ describe('the simulated HA stack', () => {
     assert.match(outcome.difference ?? '', /^at 20 \(event 1\): expected .*node1 off.*got .*node1 on/);
   });
 
-  it('is the same every time', () => {
+  it('is deterministic', () => {
     const fields = {
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },

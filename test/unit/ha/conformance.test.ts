@@ -4,13 +4,13 @@ import { compareRun } from '../../support/haSimulation/conformance.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 
-/** Recorded scenarios lie beside the project on machines that have them; the others have our own below. */
+/** Recorded scenarios. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/scenarios/');
 
 describe('recorded scenarios of the HA manager', () => {
   const files = jsonFilesOrSkip(folder);
   for (const file of files)
-    it(`${file} goes as recorded, event by event`, () => {
+    it(`${file} matches the recording event by event`, () => {
       const text = readFileSync(new URL(file, folder), 'utf8');
       assert.equal(compareRun(readScenario(JSON.parse(text))).difference, null);
     });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { between, play, switchOn } from './playScenario.ts';
 
-describe('HA that is disarmed', () => {
-  it('refuses maintenance of a node, and does not take it up later', () => {
+describe('disarmed HA', () => {
+  it('rejects a maintenance request and does not apply it later', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [switchOn, ['crm node1 disarm-ha freeze'], ['crm node3 enable-node-maintenance']],
@@ -13,7 +13,7 @@ describe('HA that is disarmed', () => {
     ]);
   });
 
-  it('leaves services as they are that were set to ignored meanwhile, when it is armed again', () => {
+  it('leaves services that were set to ignored untouched when it is armed again', () => {
     const events = play({
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },
@@ -26,7 +26,7 @@ describe('HA that is disarmed', () => {
         ['crm node1 arm-ha'],
       ],
     });
-    // One round still has their records and finds no state that it knows, one error for each.
+    // One round still has their records and logs an unknown state for each.
     assert.deepEqual(between(events, 320), [
       '320 cmdlist execute crm node1 arm-ha',
       '320 node1/crm crm-command arm-ha',
@@ -37,7 +37,7 @@ describe('HA that is disarmed', () => {
     ]);
   });
 
-  it('does not stop a running guest that was taken out of HA meanwhile, when it is armed again', () => {
+  it('does not stop a running guest that was removed from HA when it is armed again', () => {
     const events = play({
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },
@@ -53,7 +53,7 @@ describe('HA that is disarmed', () => {
     ]);
   });
 
-  it('warns of a service that finds no node, and waits for it to come to rest', () => {
+  it('warns about a service without an eligible node and waits for it to settle', () => {
     const events = play({
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },
@@ -78,7 +78,7 @@ describe('HA that is disarmed', () => {
     ]);
   });
 
-  it('has no watchdog that would reset a node whose daemons hang, until it is armed again', () => {
+  it('does not reset a node with hung daemons until it is armed again', () => {
     const resets = (...orders: string[]): string[] =>
       play({
         service_config: { 'vm:102': { node: 'node2', state: 'started' } },

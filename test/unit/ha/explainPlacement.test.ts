@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../../src/ha/prediction/explainPlacement.ts';
+import { explanationMessages } from '../../../src/ha/prediction/explanationMessages.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
+import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
+import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import {
   buildCluster,
   buildFencing,
@@ -9,9 +15,13 @@ import {
   buildMaster,
   buildTies,
 } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
 
+const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
+const homeRule = ruleLabel('home');
+const onPve3 = { sid: 'vm:103', node: 'pve3' };
 const explain = (fields: Partial<ClusterPicture> = {}, sid = 'vm:103') =>
   explainPlacement(pictureWith(fields), sid);
 const nodesAs = (name: string, fields: object) =>
@@ -24,14 +34,14 @@ const prefer = (priorities: Record<string, number>, fields: object = {}) =>
     ...fields,
   });
 
-describe('why an HA resource is where it is', () => {
-  it('says that any node would do, and which would be taken for a new one', () => {
+describe('the placement explanation', () => {
+  it('reports equally eligible nodes and the best node for a fresh start', () => {
     const reported = explain({
       resources: [service(101, 'pve1'), service(102, 'pve2'), service(103, 'pve2')],
     });
     assert.equal(
       reported.answer,
-      'vm:103 is on pve2 because it already runs there; pve1, pve2 and pve3 would all do, and HA does not move it for load alone.',
+      explanationMessages.alreadyRunning({ sid: 'vm:103', node: 'pve2', candidates: 'pve1, pve2 and pve3' }),
     );
     assert.deepEqual([reported.movement, reported.outlook, reported.best], ['stays', [], 'pve3']);
     assert.deepEqual(
@@ -45,7 +55,7 @@ describe('why an HA resource is where it is', () => {
     assert.deepEqual([reported.isExact, reported.unknowns], [true, []]);
   });
 
-  it('does not promise a move that a device of the guest prevents', () => {
+  it('predicts no move that a passed-through device prevents', () => {
     const placed = (ties: GuestTies | null) =>
       explain({
         rules: [prefer({ pve1: 1 })],
@@ -53,49 +63,70 @@ describe('why an HA resource is where it is', () => {
       });
     const tied = placed(buildTies({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
     assert.equal(tied.movement, 'stays');
-    assert.match(tied.outlook.join(), /^HA wants it on pve1, but it cannot move there: hostpci0 is passed/);
+    const reason = localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' });
+    assert.deepEqual(tied.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
     const unread = placed(null);
     assert.equal(unread.movement, 'moves');
-    assert.match(unread.outlook.join(), /Whether it can move there is not known: its disks and devices/);
+    assert.match(
+      unread.outlook.join(),
+      messagePattern(explanationMessages.moveMayFail, { reason: localResourceMessages.configNotLoaded() }),
+    );
   });
 
-  it('names the rule with its priorities, and the nodes it puts behind', () => {
+  it('names the rule with its priorities and the lower-ranked nodes', () => {
     const reported = explain({ rules: [prefer({ pve3: 2, pve1: 1 })] });
-    assert.equal(reported.answer, 'vm:103 is on pve3 because rule home prefers that node.');
+    assert.equal(reported.answer, explanationMessages.preferredNode({ ...onPve3, rule: homeRule }));
     assert.deepEqual(reported.rules, [
       {
         name: 'home',
         kind: 'rule',
         effect: 'decides',
-        text: 'It prefers pve3 (priority 2), pve1 (priority 1).',
+        text: explanationMessages.rulePrefers({
+          rule: homeRule,
+          nodes: [
+            explanationMessages.nodeWithPriority({ node: 'pve3', priority: 2 }),
+            explanationMessages.nodeWithPriority({ node: 'pve1', priority: 1 }),
+          ].join(', '),
+        }),
       },
     ]);
     assert.deepEqual(
       reported.nodes.map(({ node, verdict, priority, why }) => [node, verdict, priority, why]),
       [
-        ['pve1', 'lower', 1, 'Rule home gives it priority 1, and pve3 a higher one.'],
-        ['pve2', 'lower', -1, 'Rule home prefers pve3.'],
-        ['pve3', 'candidate', 2, 'It may run there.'],
+        [
+          'pve1',
+          'lower',
+          1,
+          explanationMessages.lowerPriority({ rule: homeRule, priority: 1, nodes: 'pve3' }),
+        ],
+        ['pve2', 'lower', -1, explanationMessages.otherNodesPreferred({ rule: homeRule, nodes: 'pve3' })],
+        ['pve3', 'candidate', 2, explanationMessages.eligible()],
       ],
     );
     const strict = explain({ rules: [prefer({ pve3: 0 }, { strict: true })] });
-    assert.equal(strict.answer, 'vm:103 is on pve3 because rule home allows no other node that can be used.');
-    assert.deepEqual(strict.nodes[0]?.why, 'Rule home allows only pve3.');
+    assert.equal(strict.answer, explanationMessages.onlyAllowedNode({ ...onPve3, rule: homeRule }));
+    assert.deepEqual(
+      strict.nodes[0]?.why,
+      explanationMessages.ruleAllowsOnly({ rule: homeRule, nodes: 'pve3' }),
+    );
   });
 
-  it('reads a rule that names nodes to avoid the right way round', () => {
+  it('excludes the nodes of a negative node affinity rule', () => {
     const reported = explain({
       rules: [prefer({ pve1: 0, pve2: 0 }, { affinity: 'negative', strict: true })],
     });
-    assert.equal(reported.rules[0]?.text, 'It forbids pve1, pve2.');
-    assert.match(reported.unknowns.join(), /^How HA weighs rule home, which avoids nodes, is not known/);
+    assert.equal(
+      reported.rules[0]?.text,
+      explanationMessages.ruleForbids({ rule: homeRule, nodes: 'pve1, pve2' }),
+    );
+    assert.equal(reported.unknowns[0], missingDataMessages.avoidanceUnsupported({ rule: 'home' }));
     assert.deepEqual(
       reported.nodes.map(({ verdict }) => verdict),
       ['excluded', 'excluded', 'candidate'],
     );
   });
 
-  it('tells groups of Proxmox VE 8, and what their failback means', () => {
+  it('explains Proxmox VE 8 groups and their failback setting', () => {
     const group = buildGroup('front', {
       nodes: [
         { name: 'pve1', priority: 2 },
@@ -106,20 +137,14 @@ describe('why an HA resource is where it is', () => {
     const moves = explain({ groups: [group], resources });
     assert.deepEqual(
       [moves.movement, moves.outlook, moves.failback, moves.best],
-      ['moves', ['HA moves it to pve1 in its next round, in about 10 s.'], true, 'pve1'],
+      ['moves', [explanationMessages.movesSoon({ node: 'pve1' })], true, 'pve1'],
     );
     const stays = explain({ groups: [{ ...group, nofailback: true }], resources });
-    assert.equal(
-      stays.answer,
-      'vm:103 stays on pve3 because failback is off, although pve1 would be better.',
-    );
-    assert.deepEqual(
-      [stays.movement, stays.outlook],
-      ['later', ['It moves only by hand, or when its node fails or goes into maintenance.']],
-    );
+    assert.equal(stays.answer, explanationMessages.failbackDisabled({ ...onPve3, candidates: 'pve1' }));
+    assert.deepEqual([stays.movement, stays.outlook], ['later', [explanationMessages.movesOnlyManually()]]);
   });
 
-  it('promises nothing where a group does not tell whether it is a limit or lets go back', () => {
+  it("predicts no move if a group's restricted or failback setting is unknown", () => {
     const group = buildGroup('front', {
       nodes: [
         { name: 'pve1', priority: 2 },
@@ -130,29 +155,32 @@ describe('why an HA resource is where it is', () => {
     const unreported = explain({ groups: [{ ...group, nofailback: null }], resources });
     assert.deepEqual(
       [unreported.movement, unreported.failback, unreported.isExact, unreported.outlook],
-      ['unknown', null, false, ['Whether it goes to a better node by itself was not reported.']],
+      ['unknown', null, false, [predictionMessages.failbackMissing()]],
     );
-    assert.doesNotMatch(unreported.answer, /failback is off/);
+    assert.doesNotMatch(unreported.answer, messagePattern(explanationMessages.failbackDisabled));
     const limit = explain({ groups: [{ ...group, restricted: null }], resources });
     assert.deepEqual([limit.movement, limit.isExact, limit.best], ['unknown', false, null]);
-    assert.match(limit.rules[0]?.text ?? '', /whether as a wish or as a limit was not reported/);
-    assert.match(limit.unknowns.join(), /Whether group front allows only its nodes was not reported/);
+    assert.match(limit.rules[0]?.text ?? '', messagePattern(explanationMessages.ruleStrictnessMissing));
+    assert.match(
+      limit.unknowns.join(),
+      messagePattern(missingDataMessages.groupRestrictedMissing, { group: 'front' }),
+    );
   });
 
-  it('says when it goes back: once its better node is online or leaves maintenance', () => {
+  it('predicts failback once the preferred node is online or leaves maintenance', () => {
     const rules = [prefer({ pve1: 2, pve3: 1 })];
     const off = explain({ rules, nodes: nodesAs('pve1', { online: false, haState: 'unknown' }) });
     assert.deepEqual(
       [off.movement, off.outlook],
-      ['later', ['It goes to pve1 when that node is online again.']],
+      ['later', [explanationMessages.movesWhenOnline({ node: 'pve1' })]],
     );
-    assert.equal(off.nodes[0]?.why, 'It is not online.');
+    assert.equal(off.nodes[0]?.why, explanationMessages.nodeOffline());
     const maintained = explain({ rules, nodes: nodesAs('pve1', { haState: 'maintenance' }) });
-    assert.deepEqual(maintained.outlook, ['It goes to pve1 when that node leaves maintenance.']);
-    assert.equal(maintained.nodes[0]?.why, 'It is in maintenance.');
+    assert.deepEqual(maintained.outlook, [explanationMessages.movesAfterMaintenance({ node: 'pve1' })]);
+    assert.equal(maintained.nodes[0]?.why, explanationMessages.nodeInMaintenance());
   });
 
-  it('tells what it is kept together with and apart from', () => {
+  it('names the resources that it is kept together with and apart from', () => {
     const resources = [
       service(101, 'pve1'),
       service(102, 'pve2'),
@@ -166,13 +194,19 @@ describe('why an HA resource is where it is', () => {
         rule('far', { affinity: 'negative', resources: ['vm:103', 'vm:104'] }),
       ],
     });
-    assert.equal(reported.answer, 'vm:103 is on pve2 because it is kept together with vm:102.');
+    assert.equal(
+      reported.answer,
+      explanationMessages.keptTogether({ sid: 'vm:103', node: 'pve2', others: 'vm:102' }),
+    );
     assert.deepEqual(
       reported.nodes.map(({ verdict, why }) => [verdict, why]),
       [
-        ['lower', 'It is kept together with vm:102 on pve2.'],
-        ['candidate', 'It may run there.'],
-        ['excluded', 'vm:104 is there, and rule far keeps them apart.'],
+        ['lower', explanationMessages.colocatedElsewhere({ others: 'vm:102', node: 'pve2' })],
+        ['candidate', explanationMessages.eligible()],
+        [
+          'excluded',
+          explanationMessages.excludedBySeparation({ others: 'vm:104', count: 1, rule: ruleLabel('far') }),
+        ],
       ],
     );
     const partner = explain({
@@ -189,11 +223,11 @@ describe('why an HA resource is where it is', () => {
     });
     assert.equal(
       partner.rules[1]?.text,
-      'It allows only pve2 for vm:102, which vm:103 is kept together with.',
+      `${explanationMessages.ruleAllowsOnly({ rule: ruleLabel('gpu'), nodes: 'pve2' })} ${explanationMessages.ruleInherited({ sid: 'vm:103', others: 'vm:102' })}`,
     );
   });
 
-  it('lists rules that HA leaves out, and why, without weighing them', () => {
+  it('lists the rules that HA ignores, with the reason', () => {
     const reported = explain({
       rules: [
         prefer({ pve1: 0 }, { disabled: true, strict: true }),
@@ -206,32 +240,32 @@ describe('why an HA resource is where it is', () => {
     assert.deepEqual(
       reported.rules.map(({ name, effect, text }) => [name, effect, text]),
       [
-        ['home', 'ignored', 'It is switched off.'],
-        ['one', 'ignored', 'It contradicts another rule or cannot hold here, so HA leaves it out.'],
-        ['told', 'ignored', 'HA leaves it out: too many'],
-        ['new', 'unknown', 'It is of a kind that is not known here.'],
-        ['switch', 'unknown', 'Whether it is switched off was not reported.'],
+        ['home', 'ignored', explanationMessages.ruleDisabled()],
+        ['one', 'ignored', explanationMessages.ruleInfeasible()],
+        ['told', 'ignored', explanationMessages.ruleRejected({ errors: 'too many' })],
+        ['new', 'unknown', missingDataMessages.ruleTypeUnsupported({ rule: 'new' })],
+        ['switch', 'unknown', missingDataMessages.ruleDisabledMissing({ rule: 'switch' })],
       ],
     );
   });
 
-  it('explains what does not run: stopped, in error, moving, without a node', () => {
+  it('explains resources that are stopped, in error, moving or without a node', () => {
     const state = (crmState: string, fields: object = {}) =>
       explain({ resources: [service(103, 'pve3', { crmState, ...fields })] });
-    assert.match(state('stopped').answer, /was there when it was stopped/);
+    assert.match(state('stopped').answer, messagePattern(explanationMessages.stopped, onPve3));
     const outlookOf = (requestState: string) => state('stopped', { requestState }).outlook.join();
-    assert.match(outlookOf('stopped'), /placed anew only if its node dies/);
-    assert.match(outlookOf('disabled'), /not even if its node dies/);
-    assert.match(outlookOf('started'), /about to start it/);
+    assert.match(outlookOf('stopped'), messagePattern(explanationMessages.stoppedOutlook));
+    assert.match(outlookOf('disabled'), messagePattern(explanationMessages.disabledOutlook));
+    assert.match(outlookOf('started'), messagePattern(explanationMessages.startingOutlook));
     assert.match(
       state('', { crmState: null, requestState: 'ignored' }).answer,
-      /where somebody put it: HA is set to ignore it/,
+      messagePattern(explanationMessages.ignored),
     );
-    assert.match(state('error').answer, /gave up on it there/);
-    assert.match(state('freeze').answer, /is frozen on pve3/);
+    assert.match(state('error').answer, messagePattern(explanationMessages.inError, onPve3));
+    assert.match(state('freeze').answer, messagePattern(explanationMessages.frozen, onPve3));
     assert.deepEqual(
       [state('migrate').answer, state('migrate').movement],
-      ['vm:103 is moving from pve3 to another node now.', 'moves'],
+      [explanationMessages.migratingToUnknownNode(onPve3), 'moves'],
     );
     const stuck = explain({
       resources: [service(103, 'pve3', { crmState: 'recovery' })],
@@ -240,11 +274,18 @@ describe('why an HA resource is where it is', () => {
     });
     assert.deepEqual(
       [stuck.answer, stuck.best, stuck.movement],
-      ['vm:103 finds no node. Rule home allows only pve3.', null, 'later'],
+      [
+        explanationMessages.noEligibleNode({
+          sid: 'vm:103',
+          reason: predictionMessages.ruleAllowsOnly({ rule: 'home', nodes: 'pve3' }),
+        }),
+        null,
+        'later',
+      ],
     );
   });
 
-  it('follows a resource whose node was lost to its new one', () => {
+  it('explains fencing and recovery after a node failure', () => {
     const lost = (crmState: string) => {
       const { answer, movement } = explain({
         resources: [service(101, 'pve1'), service(103, 'pve3', { crmState })],
@@ -252,51 +293,51 @@ describe('why an HA resource is where it is', () => {
       });
       return [answer, movement];
     };
-    assert.deepEqual(lost('fence'), [
-      'pve3 is lost, so vm:103 waits until that node is certainly off.',
-      'later',
-    ]);
-    assert.deepEqual(lost('recovery'), ['pve3 failed, and HA places vm:103 anew now.', 'moves']);
+    assert.deepEqual(lost('fence'), [explanationMessages.awaitingFence(onPve3), 'later']);
+    assert.deepEqual(lost('recovery'), [explanationMessages.recovering(onPve3), 'moves']);
   });
 
-  it('names the rule that a resource is about to follow', () => {
+  it('names the rule that is about to move a resource', () => {
     const strict = explain({ rules: [prefer({ pve1: 0 }, { strict: true })] });
     assert.deepEqual(
       [strict.answer, strict.outlook],
-      ['vm:103 is on pve3 against rule home.', ['HA moves it to pve1 in its next round, in about 10 s.']],
+      [
+        explanationMessages.nodeNotAllowed({ ...onPve3, rule: homeRule }),
+        [explanationMessages.movesSoon({ node: 'pve1' })],
+      ],
     );
     const apart = explain({
       resources: [service(101, 'pve1'), service(102, 'pve3'), service(103, 'pve3')],
       rules: [rule('far', { affinity: 'negative', resources: ['vm:102', 'vm:103'] })],
     });
-    assert.equal(apart.answer, 'vm:103 is on pve3 against a rule that keeps it apart from what runs there.');
+    assert.equal(apart.answer, explanationMessages.violatesSeparation(onPve3));
   });
 
-  it('counts no node that did not tell whether it is online, or that the manager does not use', () => {
+  it('does not count a node as eligible if its online or HA state is unknown', () => {
     const pve1 = (fields: object) => explain({ nodes: nodesAs('pve1', fields) }).nodes[0]?.why;
     assert.deepEqual(
       [pve1({}), pve1({ online: null }), pve1({ haState: 'unknown' })],
       [
-        'It may run there.',
-        'Whether it is online was not reported.',
-        'HA does not use it: the manager calls it unknown.',
+        explanationMessages.eligible(),
+        explanationMessages.onlineStateMissing(),
+        explanationMessages.nodeInHaState({ state: 'unknown' }),
       ],
     );
   });
 
-  it('promises no move without quorum or while disarmed', () => {
+  it('predicts no move without quorum or while HA is disarmed', () => {
     const rules = [prefer({ pve1: 1 })];
     const lost = explain({ rules, cluster: buildCluster('prod', { quorum: { state: 'notQuorate' } }) });
-    assert.deepEqual([lost.movement, lost.outlook], ['stays', ['Without quorum HA moves nothing.']]);
+    assert.deepEqual([lost.movement, lost.outlook], ['stays', [readinessMessages.noQuorumToMove()]]);
     const disarmed = explain({
       rules,
       cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }),
     });
     assert.deepEqual([disarmed.movement], ['stays']);
-    assert.match(disarmed.outlook.join(), /HA is disarmed/);
+    assert.match(disarmed.outlook.join(), messagePattern(explanationMessages.disarmedOutlook));
   });
 
-  it('names the best node by static load as HA compares it', () => {
+  it('selects the best node by static load', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
     const reported = explain({
       cluster,
@@ -317,15 +358,18 @@ describe('why an HA resource is where it is', () => {
     );
   });
 
-  it('names no best node where HA compares by load that was not reported in full', () => {
+  it('selects no best node if the load data is incomplete', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'dynamic' }) });
     const reported = explain({ cluster });
     assert.deepEqual([reported.best, reported.isExact, reported.scheduler], [null, false, 'dynamic']);
-    assert.match(reported.unknowns.join(' '), /Which of pve1, pve2, pve3 is the best now is not known/);
+    assert.match(
+      reported.unknowns.join(' '),
+      messagePattern(explanationMessages.bestNodeUnknown, { nodes: 'pve1, pve2, pve3' }),
+    );
     assert.equal(explain({ cluster, rules: [prefer({ pve3: 1 })] }).best, 'pve3');
   });
 
-  it('says unknown instead of guessing', () => {
+  it('reports an unknown movement if an input is missing', () => {
     const cases: [string, Partial<ClusterPicture>, string][] = [
       ['priority', { rules: [prefer({ pve3: Number.NaN })] }, 'vm:103'],
       ['negative priority', { rules: [prefer({ pve3: -3 })] }, 'vm:103'],
@@ -353,19 +397,26 @@ describe('why an HA resource is where it is', () => {
     for (const [name, fields, sid] of cases) {
       const reported = explain(fields, sid);
       assert.equal(reported.movement, 'unknown', name);
-      assert.doesNotMatch(reported.outlook.join(), /goes to|moves it/, name);
+      const { movesSoon, movesSoonToOneOf, movesWhenOnline, movesAfterMaintenance } = explanationMessages;
+      for (const { source } of [
+        messagePattern(movesSoon),
+        messagePattern(movesSoonToOneOf),
+        messagePattern(movesWhenOnline),
+        messagePattern(movesAfterMaintenance),
+      ])
+        assert.doesNotMatch(reported.outlook.join(), new RegExp(source), name);
       assert.notEqual(reported.answer, '', name);
     }
   });
 });
 
-describe('the explanation and the engine', () => {
+describe('the placement explanation compared with the engine', () => {
   const seeds = (count: number) =>
     (['basic', 'static'] as const).flatMap((scheduler) =>
       Array.from({ length: count }, (_, index) => ({ scheduler, seed: index + 1 })),
     );
   for (const { scheduler, seed } of seeds(60))
-    it(`agree on what goes back in cluster ${seed} by ${scheduler} load`, () => {
+    it(`predicts failback in cluster ${seed} with the ${scheduler} scheduler`, () => {
       const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const lost = nodes[1 + pick(nodes.length - 1)] ?? '';
@@ -390,7 +441,7 @@ describe('the explanation and the engine', () => {
       };
       for (const sid of sids.filter((candidate) => !waiting.has(candidate))) {
         const { outlook, answer } = explainPlacement(dead, sid);
-        const goesBack = outlook.includes(`It goes to ${lost} when that node is online again.`);
+        const goesBack = outlook.includes(explanationMessages.movesWhenOnline({ node: lost }));
         assert.equal(
           goesBack ? lost : without.get(sid),
           back.get(sid),
@@ -400,7 +451,7 @@ describe('the explanation and the engine', () => {
     });
 
   for (const { scheduler, seed } of seeds(40))
-    it(`agree on what comes back after maintenance in cluster ${seed} by ${scheduler} load`, () => {
+    it(`predicts the return after maintenance in cluster ${seed} with the ${scheduler} scheduler`, () => {
       const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const node = nodes[pick(nodes.length)] ?? '';
@@ -421,7 +472,7 @@ describe('the explanation and the engine', () => {
       };
       for (const sid of sids) {
         const { outlook, answer } = explainPlacement(maintained, sid);
-        const comesBack = outlook.includes(`It goes to ${node} when that node leaves maintenance.`);
+        const comesBack = outlook.includes(explanationMessages.movesAfterMaintenance({ node }));
         assert.equal(
           comesBack ? node : drained.get(sid),
           back.get(sid),

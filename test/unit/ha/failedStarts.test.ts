@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { play, switchOn } from './playScenario.ts';
 
-/** Where the service runs in the end and whether HA gave up; the second digit of its name is how many starts fail. */
+/**
+ * Returns the events in which the service starts or enters the error state. The second digit of its ID is the number
+ * of failing starts.
+ */
 function outcome(sid: string, config: object, ...orders: string[]): string[] {
   const events = play({
     service_config: { [sid]: { node: 'node1', state: 'started', ...config } },
@@ -10,20 +13,20 @@ function outcome(sid: string, config: object, ...orders: string[]): string[] {
   return events.filter((text) => /service-status .* started$| error$/.test(text));
 }
 
-describe('HA services that do not start', () => {
-  it('are started on another node after two tries, with or without failback', () => {
+describe('HA services that fail to start', () => {
+  it('are relocated after two attempts, with or without failback', () => {
     for (const failback of [0, 1])
       assert.deepEqual(outcome('fa:120', { failback }), ['83 node2/lrm service-status fa:120 started']);
   });
 
-  it('have all their tries again once they ran', () => {
+  it('get their attempts back after a successful start', () => {
     assert.deepEqual(outcome('fa:120', {}, 'stopped', 'started'), [
       '83 node2/lrm service-status fa:120 started',
       '281 node1/lrm service-status fa:120 started',
     ]);
   });
 
-  it('have all their tries again once somebody disabled them', () => {
+  it('get their attempts back after being disabled', () => {
     assert.deepEqual(outcome('fa:160', {}, 'started', 'disabled', 'started'), [
       '120 node1/crm service-state fa:160 started error',
       '381 node1/lrm service-status fa:160 started',

@@ -8,8 +8,8 @@ const grouped = {
   groups: [{ type: 'group', id: 'first', nodes: 'node1' }],
 };
 
-describe('turning HA groups into rules', () => {
-  it('waits until every node has a version that knows rules and is online', () => {
+describe('the migration of HA groups to rules', () => {
+  it('waits until every node is online and supports rules', () => {
     const events = play({
       ...grouped,
       hardware_status: { ...hardwareOf(2, { 'pve-manager-version': '9.1.1' }), node3: {} },
@@ -21,7 +21,7 @@ describe('turning HA groups into rules', () => {
     );
   });
 
-  it('waits for a node that left the cluster until that is forgotten, after an hour', () => {
+  it('waits an hour until a removed node is forgotten', () => {
     const events = play({
       ...grouped,
       hardware_status: hardwareOf(3, { 'pve-manager-version': '9.1.1' }),
@@ -37,7 +37,7 @@ describe('turning HA groups into rules', () => {
     assert.equal(telling.at(-1), '3540 node1/crm err');
   });
 
-  it('keeps what the groups asked for', () => {
+  it('preserves the settings of the groups', () => {
     const sim = new ClusterSim(
       readScenario({
         hardware_status: hardwareOf(3, { 'pve-manager-version': '9.1.1' }),

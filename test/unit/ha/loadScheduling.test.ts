@@ -12,7 +12,7 @@ const sizes = {
 };
 const loads = Object.fromEntries(Object.keys(sizes).map((sid) => [sid, { cpu: 1, mem: gibibyte }]));
 
-/** What the manager decides in its first round: four services of node1 are spread over three nodes. */
+/** Returns the manager's first-round decisions when four services on node1 are spread over three nodes. */
 function firstRound(mode: string, fields: Readonly<Record<string, unknown>>): string[] {
   const events = play({
     hardware_status: hardwareOf(3, capacity),
@@ -28,7 +28,7 @@ function firstRound(mode: string, fields: Readonly<Record<string, unknown>>): st
 }
 
 describe('HA scheduling by load', () => {
-  it('recovers to the node with the smallest guests, or with those that use least now', () => {
+  it('recovers to the node with the lowest configured or current load', () => {
     const recoveredTo = (mode: string): string | undefined =>
       play({
         hardware_status: hardwareOf(3, capacity),
@@ -50,7 +50,7 @@ describe('HA scheduling by load', () => {
     assert.equal(recoveredTo('dynamic'), '240 node1/crm service-recover vm:103 node3 node2');
   });
 
-  it('places by the number of services when figures are missing, with a warning', () => {
+  it('falls back to counting services with a warning if metrics are missing', () => {
     const spread = [
       'startup-keep vm:101 node1',
       'startup-rebalance vm:102 node2',
@@ -68,7 +68,7 @@ describe('HA scheduling by load', () => {
     assert.deepEqual(firstRound('dynamic', { dynamic_service_stats: {} }), counted);
   });
 
-  it('puts a service of unknown size on the first node, however full, with an error', () => {
+  it('places a service of unknown size on the first node and logs an error', () => {
     const { 'vm:103': _, ...others } = sizes;
     assert.deepEqual(firstRound('static', { static_service_stats: others }), [
       'startup-keep vm:101 node1',

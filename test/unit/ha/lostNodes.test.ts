@@ -3,8 +3,8 @@ import { between, play, switchOn } from './playScenario.ts';
 
 const onNode3 = { 'vm:103': { node: 'node3', state: 'started' } };
 
-describe('HA when a node is lost', () => {
-  it('gives up looking for a node once the service is disabled', () => {
+describe('HA after a node failure', () => {
+  it('stops looking for a node once the service is disabled', () => {
     const events = play({
       service_config: onNode3,
       rules: [{ type: 'node-affinity', id: 'pinned', resources: 'vm:103', nodes: 'node3', strict: '1' }],
@@ -18,7 +18,7 @@ describe('HA when a node is lost', () => {
     ]);
   });
 
-  it('recovers a service that was being stopped, and sees to it that it is stopped there', () => {
+  it('recovers a service that was being stopped and stops it on the new node', () => {
     const events = play({
       service_config: { 'vm:103': { node: 'node3', state: 'stopped' } },
       manager_status: { service_status: { 'vm:103': { state: 'request_stop', node: 'node3', uid: 'one' } } },
@@ -36,7 +36,7 @@ describe('HA when a node is lost', () => {
     );
   });
 
-  it('does nothing more for the services behind one whose configuration was moved by hand', () => {
+  it('aborts the round at a service whose configuration was moved manually', () => {
     const events = play({
       service_config: { ...onNode3, 'vm:104': { node: 'node2', state: 'started' } },
       cmdlist: [
@@ -59,7 +59,7 @@ describe('HA when a node is lost', () => {
     ]);
   });
 
-  it('starts a recovered service whose lock the lost node held, and none that is locked for another reason', () => {
+  it('clears a stale lock of the failed node, but no other lock', () => {
     const isStarted = (lock: string): boolean =>
       between(
         play({
@@ -71,7 +71,7 @@ describe('HA when a node is lost', () => {
     assert.deepEqual(['backup', 'create'].map(isStarted), [true, false]);
   });
 
-  it('waits for the lock of a node that went down with a service it could not stop', () => {
+  it('waits for the lock of a node that shut down without stopping a service', () => {
     const fencedAt = (sid: string): string | undefined =>
       play({
         service_config: { [sid]: { node: 'node3', state: 'started' } },
@@ -84,7 +84,7 @@ describe('HA when a node is lost', () => {
     ]);
   });
 
-  it('keeps services running when quorum is back before the watchdog runs out', () => {
+  it('keeps services running if quorum returns before the watchdog expires', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
+import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
+import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import { buildCluster, buildFencing, buildLrm, buildNode, buildTies } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
 
@@ -23,7 +29,7 @@ const five = (fields: Partial<ClusterPicture> = {}): ClusterPicture =>
   });
 
 describe('maintenance readiness', () => {
-  it('tells where everything goes, with the load of the targets and the votes that are left', () => {
+  it('predicts the moves, the load of the targets and the remaining votes', () => {
     const reported = maintenanceReadiness(
       five({
         guests: [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { cpuRatio: 0.5, maxCpu: 4 })],
@@ -34,7 +40,7 @@ describe('maintenance readiness', () => {
     assert.equal(reported.isExact, true);
     assert.deepEqual(
       reported.resources.map(({ sid, fate, to, why }) => [sid, fate, to, why]),
-      [['vm:103', 'moves', 'pve4', 'It moves while running.']],
+      [['vm:103', 'moves', 'pve4', readinessMessages.liveMigration()]],
     );
     assert.deepEqual(reported.quorum, {
       votesBefore: 5,
@@ -56,7 +62,7 @@ describe('maintenance readiness', () => {
     assert.equal(reported.drain.state, 'inUse');
   });
 
-  it('counts a node with several votes as the next that may go', () => {
+  it('assumes that the node with the most votes fails next', () => {
     const { nodes, cluster } = five();
     const reported = maintenanceReadiness(
       five({
@@ -68,7 +74,7 @@ describe('maintenance readiness', () => {
     assert.deepEqual([reported.quorum.votesAfter, reported.quorum.marginAfter], [6, 0]);
   });
 
-  it('says that containers are down while they move', () => {
+  it('reports that containers are restarted to migrate', () => {
     const reported = maintenanceReadiness(
       five({
         resources: [service(103, 'pve3', { kind: 'ct' })],
@@ -76,10 +82,10 @@ describe('maintenance readiness', () => {
       }),
       'pve3',
     );
-    assert.equal(reported.resources[0]?.why, 'It is stopped, moved and started there.');
+    assert.equal(reported.resources[0]?.why, readinessMessages.restartMigration());
   });
 
-  it('does not promise a move that a disk or device of the guest prevents, because HA tries it without end', () => {
+  it('is blocked by a local disk or device that prevents a migration', () => {
     const tied = (ties: Partial<GuestTies> | null, fields: Partial<ClusterPicture> = {}) =>
       maintenanceReadiness(
         five({
@@ -95,10 +101,11 @@ describe('maintenance readiness', () => {
     const passed = { hostDevices: [{ key: 'hostpci0', mapping: null }] };
     const blocked = tied(passed);
     assert.equal(blocked.answer, 'blocked');
-    assert.match(
-      blocked.reasons.join(),
-      /^vm:103 cannot leave\. HA wants it on pve4, but it cannot move there: hostpci0/,
-    );
+    const reason = predictionMessages.moveBlocked({
+      node: 'pve4',
+      reason: localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' }),
+    });
+    assert.equal(blocked.reasons[0], readinessMessages.resourceCannotMove({ sid: 'vm:103', reason }));
     assert.equal(blocked.resources[0]?.fate, 'stuck');
     const draining = tied(passed, {
       nodes: five().nodes.map((node) => (node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node)),
@@ -109,10 +116,10 @@ describe('maintenance readiness', () => {
       [unread.answer, unread.isExact, unread.resources[0]?.fate],
       ['unknown', false, 'unknown'],
     );
-    assert.match(unread.unknowns.join(), /Disks and devices of 1 HA resource were not read/);
+    assert.match(unread.unknowns.join(), messagePattern(predictionMessages.configsNotLoaded, { count: 1 }));
   });
 
-  it('has nowhere to send what runs on a node that stands alone', () => {
+  it('is blocked on a standalone node', () => {
     const alone = {
       cluster: buildCluster('edge', { mode: 'standalone', quorum: { state: 'standalone', votes: null } }),
       nodes: [buildNode('pve3', { haState: null, lrm: null })],
@@ -121,7 +128,7 @@ describe('maintenance readiness', () => {
     };
     const { answer, reasons, unknowns, drain } = maintenanceReadiness(five(alone), 'pve3');
     assert.deepEqual([answer, unknowns, drain.state], ['blocked', [], 'inUse']);
-    assert.match(reasons[0] ?? '', /^pve3 stands alone/);
+    assert.equal(reasons[0], readinessMessages.standalone({ node: 'pve3' }));
   });
 
   it('names the rule or group that keeps a resource on the node', () => {
@@ -129,7 +136,7 @@ describe('maintenance readiness', () => {
     const cases: [Partial<ClusterPicture>, string][] = [
       [
         { rules: [rule('gpu', { ...only, nodes: [{ name: 'pve3', priority: 0 }] })] },
-        'Rule gpu allows only pve3.',
+        predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' }),
       ],
       [
         {
@@ -141,7 +148,7 @@ describe('maintenance readiness', () => {
             }),
           ],
         },
-        'Rule far forbids pve1, pve2, pve4, pve5.',
+        predictionMessages.ruleForbids({ rule: 'far', nodes: 'pve1, pve2, pve4, pve5' }),
       ],
       [
         {
@@ -159,12 +166,15 @@ describe('maintenance readiness', () => {
             },
           ],
         },
-        'Group dongle allows only pve3.',
+        predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' }),
       ],
     ];
     for (const [fields, why] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
-      assert.deepEqual([reported.answer, reported.reasons], ['blocked', [`vm:103 cannot leave. ${why}`]]);
+      assert.deepEqual(
+        [reported.answer, reported.reasons],
+        ['blocked', [readinessMessages.resourceCannotMove({ sid: 'vm:103', reason: why })]],
+      );
       assert.deepEqual(
         reported.resources.map(({ fate }) => fate),
         ['stuck'],
@@ -172,7 +182,7 @@ describe('maintenance readiness', () => {
     }
   });
 
-  it('counts what stays and stops, for whatever reason', () => {
+  it('lists the guests that will stop, each with its reason', () => {
     const reported = maintenanceReadiness(
       five({
         resources: [
@@ -196,20 +206,20 @@ describe('maintenance readiness', () => {
     );
     assert.equal(reported.answer, 'attention');
     assert.deepEqual(reported.staying, [
-      { sid: 'vm:103', name: 'guest-103', why: 'HA leaves it alone: it is in error.' },
-      { sid: 'vm:105', name: 'guest-105', why: 'HA is set to ignore it.' },
-      { sid: 'vm:106', name: 'guest-106', why: 'HA leaves it alone: it is frozen.' },
-      { sid: 'vm:200', name: 'guest-200', why: 'HA does not manage it.' },
+      { sid: 'vm:103', name: 'guest-103', why: readinessMessages.inError() },
+      { sid: 'vm:105', name: 'guest-105', why: readinessMessages.ignored() },
+      { sid: 'vm:106', name: 'guest-106', why: readinessMessages.frozen() },
+      { sid: 'vm:200', name: 'guest-200', why: readinessMessages.notManaged() },
     ]);
-    assert.deepEqual(reported.reasons, ['4 running guests stay and stop when pve3 is switched off.']);
+    assert.deepEqual(reported.reasons, [readinessMessages.guestsWillStop({ count: 4, node: 'pve3' })]);
     assert.deepEqual([reported.resources, reported.unknowns], [[], []]);
   });
 
-  it('is blocked when the cluster cannot spare the votes, and careful when it only just can', () => {
+  it('is blocked if quorum would be lost, and warns if no votes are left to spare', () => {
     const three = maintenanceReadiness(pictureWith(), 'pve3');
     assert.deepEqual(
       [three.answer, three.reasons],
-      ['attention', ['Without pve3 no further vote may be lost.']],
+      ['attention', [readinessMessages.noVotesToSpare({ node: 'pve3' })]],
     );
     const two = pictureWith();
     const reported = maintenanceReadiness(
@@ -223,18 +233,24 @@ describe('maintenance readiness', () => {
       'pve2',
     );
     assert.equal(reported.answer, 'blocked');
-    assert.match(reported.reasons[0] ?? '', /has 1 vote and needs 2: quorum is lost/);
+    assert.match(
+      reported.reasons[0] ?? '',
+      messagePattern(readinessMessages.losesQuorum, { votes: 1, needed: 2 }),
+    );
   });
 
-  it('moves nothing without quorum, while disarmed, or off a node that is gone', () => {
+  it('predicts no moves without quorum, while HA is disarmed, or from an offline node', () => {
     const gone = five().nodes.map((node) => (node.name === 'pve3' ? { ...node, online: false } : node));
     const cases: [Partial<ClusterPicture>, RegExp][] = [
       [
         { cluster: buildCluster('prod', { quorum: { state: 'notQuorate' } }) },
-        /Without quorum nothing is moved/,
+        messagePattern(readinessMessages.noQuorumToMove),
       ],
-      [{ cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }) }, /HA is disarmed/],
-      [{ nodes: gone }, /pve3 is not online/],
+      [
+        { cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }) },
+        messagePattern(readinessMessages.disarmed),
+      ],
+      [{ nodes: gone }, messagePattern(readinessMessages.nodeOffline, { node: 'pve3' })],
     ];
     for (const [fields, why] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
@@ -247,7 +263,7 @@ describe('maintenance readiness', () => {
     }
   });
 
-  it('warns when the targets may run out of memory, and of the master', () => {
+  it('warns about insufficient memory and about the HA master', () => {
     const full = five().nodes.map((node) => ({ ...node, memoryBytes: 15 * gib }));
     const reported = maintenanceReadiness(
       five({ nodes: full, resources: [service(101, 'pve1')], guests: [guest(101, 'pve1')] }),
@@ -255,16 +271,16 @@ describe('maintenance readiness', () => {
     );
     assert.equal(reported.answer, 'attention');
     assert.deepEqual(reported.reasons, [
-      'pve2 has too little memory if every arriving guest uses its limit.',
-      'pve1 is the HA master; once it is off, another takes over within about two minutes.',
+      predictionMessages.insufficientMemory({ node: 'pve2' }),
+      readinessMessages.isMaster({ node: 'pve1' }),
     ]);
   });
 
-  it('warns of a guest that is locked, and takes no maintenance request while HA is disarmed', () => {
+  it('warns about a locked guest, and is blocked while HA is disarmed', () => {
     const locked = maintenanceReadiness(five({ guests: [guest(103, 'pve3', { lock: 'backup' })] }), 'pve3');
     assert.deepEqual(
       [locked.answer, locked.reasons],
-      ['attention', ['vm:103 is locked (backup) and cannot move before that ends.']],
+      ['attention', [readinessMessages.guestLocked({ sid: 'vm:103', lock: 'backup' })]],
     );
     const moving = five({
       guests: [guest(103, 'pve3', { lock: 'migrate' })],
@@ -282,53 +298,79 @@ describe('maintenance readiness', () => {
       'pve3',
     );
     assert.equal(empty.answer, 'blocked');
-    assert.match(empty.reasons.join(), /takes no maintenance request/);
+    assert.match(empty.reasons.join(), messagePattern(readinessMessages.disarmed));
   });
 
-  it('never calls a node ready when something was not reported', () => {
+  it('is never ready if an input is missing', () => {
     const home = { kind: 'nodeAffinity' as const, resources: ['vm:103'] };
+    const section = missingDataMessages.haRulesSection();
+    const homeRule = checkMessages.ruleLabel({ name: 'home' });
     const cases: [string, Partial<ClusterPicture>, RegExp][] = [
-      ['votes', { nodes: five().nodes.map((node) => ({ ...node, votes: null })) }, /Votes were not reported/],
-      ['state', { resources: [service(103, 'pve3', { crmState: null })] }, /state of 1 HA resource/],
-      ['wanted', { resources: [service(103, 'pve3', { requestState: null })] }, /The request state of 1 HA/],
+      [
+        'votes',
+        { nodes: five().nodes.map((node) => ({ ...node, votes: null })) },
+        messagePattern(missingDataMessages.votesIncomplete),
+      ],
+      [
+        'state',
+        { resources: [service(103, 'pve3', { crmState: null })] },
+        messagePattern(missingDataMessages.resourceStateMissing, { count: 1 }),
+      ],
+      [
+        'wanted',
+        { resources: [service(103, 'pve3', { requestState: null })] },
+        messagePattern(missingDataMessages.requestStateMissing, { count: 1 }),
+      ],
       [
         'arming',
         { cluster: buildCluster('prod', { fencing: buildFencing({ state: 'unknown' }) }) },
-        /HA is armed/,
+        messagePattern(missingDataMessages.armStateMissingForRecovery),
       ],
       [
         'rules',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'failed' } } }) },
-        /The list of HA rules could not be read/,
+        messagePattern(missingDataMessages.sectionFailed, { section }),
       ],
       [
         'rules never read',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
-        /The list of HA rules has not been read yet/,
+        messagePattern(missingDataMessages.sectionNotLoaded, { section }),
       ],
-      ['age', { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 1 } }) }, /is old/],
+      [
+        'age',
+        { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 1 } }) },
+        messagePattern(missingDataMessages.stale),
+      ],
       [
         'priority',
         { rules: [rule('home', { ...home, nodes: [{ name: 'pve3', priority: null }] })] },
-        /gives pve3 a priority that is not a number/,
+        messagePattern(missingDataMessages.invalidPriority, { node: 'pve3' }),
       ],
       [
         'switch',
         { rules: [rule('home', { ...home, nodes: [], disabled: null })] },
-        /Whether rule home is switched off was not reported/,
+        messagePattern(missingDataMessages.ruleDisabledMissing, { rule: 'home' }),
       ],
       [
         'fraction',
         { rules: [rule('home', { ...home, nodes: [{ name: 'pve3', priority: 1.5 }] })] },
-        /gives pve3 a priority that is not a number/,
+        messagePattern(missingDataMessages.invalidPriority, { node: 'pve3' }),
       ],
       [
         'unknown node',
         { rules: [rule('home', { ...home, nodes: [{ name: 'pve9', priority: 1 }] })] },
-        /names the node pve9, which this cluster does not have/,
+        messagePattern(missingDataMessages.ruleListsUnknownNode, { rule: homeRule, node: 'pve9' }),
       ],
-      ['membership', { cluster: buildCluster('prod', { quorum: { state: 'unknown' } }) }, /Votes/],
-      ['management', { guests: [guest(300, 'pve3', { haManaged: 'unknown' })] }, /Of some guests/],
+      [
+        'membership',
+        { cluster: buildCluster('prod', { quorum: { state: 'unknown' } }) },
+        messagePattern(missingDataMessages.votesIncomplete),
+      ],
+      [
+        'management',
+        { guests: [guest(300, 'pve3', { haManaged: 'unknown' })] },
+        messagePattern(missingDataMessages.haMembershipMissing),
+      ],
     ];
     for (const [name, fields, expected] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
@@ -339,14 +381,14 @@ describe('maintenance readiness', () => {
     assert.equal(maintenanceReadiness(five({ nodes: [], resources: [] }), 'pve3').answer, 'unknown');
   });
 
-  it('only calls landing places approximate where HA compares by load', () => {
+  it('is ready but not exact with the dynamic scheduler', () => {
     const cluster = five().cluster;
     const reported = maintenanceReadiness(
       five({ cluster: { ...cluster, master: { ...cluster.master, scheduler: 'dynamic' } } }),
       'pve3',
     );
     assert.deepEqual([reported.answer, reported.isExact], ['ready', false]);
-    assert.match(reported.unknowns.join(), /compares nodes by what guests use/);
+    assert.match(reported.unknowns.join(), messagePattern(missingDataMessages.dynamicLoadApproximated));
   });
 });
 
@@ -360,7 +402,7 @@ describe('drain progress', () => {
   const progress = (fields: Partial<ClusterPicture>, node: object = {}) =>
     maintenanceReadiness(five({ nodes: maintained(node), ...fields }), 'pve3').drain;
 
-  it('counts what is left, on its way and stuck', () => {
+  it('counts the remaining, migrating and stuck resources', () => {
     const drain = progress({
       resources: [
         service(101, 'pve3', { crmState: 'migrate' }),
@@ -380,7 +422,7 @@ describe('drain progress', () => {
     assert.deepEqual([drain.state, drain.left, drain.underway, drain.stuck], ['draining', 3, 1, 1]);
   });
 
-  it('counts what has moved by the record of the manager, and only while that is as new as the rest', () => {
+  it('counts moved resources only while the manager status is current', () => {
     const resources = [
       service(101, 'pve1', { maintenanceNode: 'pve3' }),
       service(102, 'pve2', { maintenanceNode: 'pve1' }),
@@ -394,7 +436,7 @@ describe('drain progress', () => {
     assert.equal(read({ state: 'never', readAtMs: null }), null);
   });
 
-  it('tells drained, powered off and lost apart', () => {
+  it('distinguishes drained, powered off and lost', () => {
     const busy = { resources: [service(103, 'pve3')] };
     const empty = { resources: [service(101, 'pve1')] };
     assert.equal(progress(empty).state, 'drained');
@@ -407,12 +449,12 @@ describe('drain progress', () => {
   });
 });
 
-describe('maintenance readiness and the engine', () => {
+describe('maintenance readiness compared with the engine', () => {
   const cases = (['basic', 'static'] as const).flatMap((scheduler) =>
     Array.from({ length: 60 }, (_, index) => ({ scheduler, seed: index + 1 })),
   );
   for (const { scheduler, seed } of cases)
-    it(`agree on where everything goes in cluster ${seed} by ${scheduler} load`, () => {
+    it(`predicts every target in cluster ${seed} with the ${scheduler} scheduler`, () => {
       const { nodes, sids, play, picture, pick } = randomCluster(seed, { priorities: true, scheduler });
       const start = nodes.map((name) => `power ${name} on`);
       const before = play([start]);

@@ -5,7 +5,7 @@ import { buildCluster, buildNode, buildResource, buildTies } from '../../support
 
 export const gib = 1024 ** 3;
 
-/** A rule that says nothing yet. */
+/** Builds an empty rule. */
 export function rule(name: string, fields: Partial<HaRule>): HaRule {
   return {
     id: `rule:prod/${name}`,
@@ -27,7 +27,7 @@ export function rule(name: string, fields: Partial<HaRule>): HaRule {
   };
 }
 
-/** A running machine that HA manages. */
+/** Builds a running VM that is managed by HA. */
 export function guest(vmid: number, node: string, fields: Partial<Guest> = {}): Guest {
   return {
     id: `guest:prod/${vmid}`,
@@ -53,11 +53,11 @@ export function guest(vmid: number, node: string, fields: Partial<Guest> = {}): 
   };
 }
 
-/** A started HA resource. */
+/** Builds a started HA resource. */
 export const service = (vmid: number, node: string, fields: object = {}) =>
   buildResource(vmid, { node, crmState: 'started', requestState: 'started', group: null, ...fields });
 
-/** Three nodes with one resource each. */
+/** Builds a snapshot of three nodes with one resource each. */
 export function pictureWith(fields: Partial<ClusterPicture> = {}): ClusterPicture {
   return {
     cluster: buildCluster(),

@@ -6,21 +6,21 @@ import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 
-/** A small cluster with rules, the same for a seed in every run, as a scenario for the engine and as a picture. */
+/** A small, seeded cluster with rules, available as an engine scenario and as a snapshot. */
 export interface RandomCluster {
   readonly nodes: readonly string[];
   readonly sids: readonly string[];
-  /** Where each service is before HA does anything. The first node becomes master. */
+  /** The initial node of each service. The first node becomes the master. */
   readonly homes: ReadonlyMap<string, string>;
-  /** Where the engine has each service after these commands. */
+  /** Returns each service's node after the engine has run these commands. */
   play(commands: readonly (readonly string[])[]): Map<string, string | null>;
-  /** The picture with services at their places. */
+  /** Returns a snapshot with the services on the given nodes. */
   picture(places: ReadonlyMap<string, string | null>): ClusterPicture;
-  /** A whole number below the limit. */
+  /** Returns a random integer below the limit. */
   pick(limit: number): number;
 }
 
-/** How a random cluster is made: whether node rules prefer some of their nodes, and how HA compares nodes. */
+/** Whether node affinity rules have priorities, and which scheduler HA uses. */
 export interface RandomClusterOptions {
   readonly priorities?: boolean;
   readonly scheduler?: 'basic' | 'static' | 'dynamic';
@@ -30,7 +30,7 @@ export function randomCluster(
   seed: number,
   { priorities = false, scheduler = 'basic' }: RandomClusterOptions = {},
 ): RandomCluster {
-  // Seeds that follow each other would begin alike.
+  // Hashed, because consecutive seeds would start with similar values.
   let state = Math.imul(seed, 2_654_435_761) >>> 0;
   const random = (): number => {
     state = (state * 1_664_525 + 1_013_904_223) % 4_294_967_296;
@@ -57,7 +57,7 @@ export function randomCluster(
       }),
     );
   const homes = new Map(sids.map((sid) => [sid, nodes[pick(nodes.length)] ?? '']));
-  // Drawn last, so that clusters are the same whichever way nodes are compared.
+  // Drawn last, so that the scheduler does not affect the rest of the cluster.
   const sizes = new Map(
     nodes.map((name) => [name, { cpu: 8 * (1 + pick(4)), mem: 32 * gib * (1 + pick(3)) }]),
   );
@@ -121,7 +121,7 @@ export function randomCluster(
   };
 }
 
-/** Where the engine has each service at the end of a scenario; `null` while it waits for a node. */
+/** Returns each service's node at the end of a scenario, or `null` if it is waiting for one. */
 function placesAfter(scenario: object): Map<string, string | null> {
   const places = new Map<string, string | null>();
   for (const { event, sid, to, node } of runScenario(readScenario(scenario))) {

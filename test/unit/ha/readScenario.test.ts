@@ -4,7 +4,7 @@ import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { hardwareOf, play, playEvents, switchOn } from './playScenario.ts';
 
 describe('reading scenarios', () => {
-  it('fills in what is missing, and takes null for missing', () => {
+  it('uses defaults for missing and null fields', () => {
     const missing = readScenario({});
     assert.deepEqual([...missing.hardware.keys()], ['node1', 'node2', 'node3']);
     assert.deepEqual(Object.keys(missing.services), [
@@ -19,7 +19,7 @@ describe('reading scenarios', () => {
     assert.deepEqual(readScenario(Object.fromEntries(parts.map((part) => [part, null]))), missing);
   });
 
-  it('says of a scenario without expectation that it agrees with nothing', () => {
+  it('fails the comparison for a scenario without expected events', () => {
     for (const value of [{}, null, [], { cmdlist: [] }]) {
       const { isLevel1, isLevel2, difference } = compareRun(readScenario(value));
       assert.deepEqual([isLevel1, isLevel2], [false, false]);
@@ -28,7 +28,7 @@ describe('reading scenarios', () => {
     assert.equal(compareRun(readScenario({ cmdlist: [], expect: [] })).difference, null);
   });
 
-  it('compares fields in whatever order they stand', () => {
+  it('compares fields in any order', () => {
     const event = { command: 'power node1 on', event: 'execute', t: 20, source: 'cmdlist' };
     const { difference } = compareRun(
       readScenario({ service_config: {}, cmdlist: [['power node1 on']], expect: [event] }),
@@ -36,7 +36,7 @@ describe('reading scenarios', () => {
     assert.match(difference ?? '', /\(event 2\): expected nothing, got .*"node1\/crm"/);
   });
 
-  it('reads numbers as texts, flags as words, and names that are numbers', () => {
+  it('accepts numbers as strings, flags as words and numeric names', () => {
     const scenario = (fields: object, limit: unknown) => ({
       service_config: {
         'vm:101': { node: 'node1', state: 'started' },
@@ -73,7 +73,7 @@ describe('reading scenarios', () => {
     assert.ok(events.some(({ event, target }) => event === 'startup-rebalance' && target === 'node3'));
   });
 
-  it('knows faults of the cluster filesystem from the beginning until the node is switched on', () => {
+  it('applies an initial cluster filesystem fault until the node is powered on', () => {
     const faulty = {
       hardware_status: { ...hardwareOf(2), node3: { power: 'on', network: 'on', cfs: { rw: 'fail' } } },
     };

@@ -4,19 +4,19 @@ import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { itWith, referenceData } from '../../support/referenceData.ts';
 
-/** Recorded scenarios lie beside the project on machines that have them. */
+/** Recorded scenarios. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/scenarios/');
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** A change of a scenario of which it is known what comes of it. */
+/** A change to a scenario with a known effect on its events. */
 interface Variation {
   readonly change: (scenario: Json) => Json;
-  /** What becomes of the events of the unchanged scenario; the same events when missing. */
+  /** Transforms the original events to the expected ones. By default they are unchanged. */
   readonly outcome?: (events: readonly Json[]) => readonly Json[];
-  /** Events that say nothing in the comparison. */
+  /** Events to exclude from the comparison. */
   readonly isIgnored?: (event: Json) => boolean;
-  /** Whether what is known holds for this scenario. */
+  /** Whether the variation applies to this scenario. */
   readonly holds?: (scenario: Json) => boolean;
 }
 
@@ -53,7 +53,7 @@ function batchesOf(scenario: Json): readonly (readonly string[])[] {
 
 const idleCommands = ['delay 0', 'skip-round crm 0', 'skip-round lrm 0'];
 
-/** The same with further commands where there are some, none of which changes anything. A delay of theirs comes after. */
+/** Adds no-op commands to each non-empty batch. The batch's own delay comes after them. */
 function withIdleCommands(scenario: Json): Json {
   const batches = batchesOf(scenario).map((batch) =>
     batch.length === 0 ? batch : [...idleCommands, ...batch],
@@ -65,7 +65,7 @@ function isIdleCommand({ event, command }: Json): boolean {
   return event === 'execute' && idleCommands.includes(String(command));
 }
 
-/** The same with a hundred quiet seconds between the first batch and the others. */
+/** Inserts 100 idle seconds after the first batch. */
 function withPause(scenario: Json): Json {
   const [first = [], ...others] = batchesOf(scenario);
   return { ...scenario, cmdlist: [first, [], ...others] };
@@ -75,7 +75,7 @@ function afterPause(events: readonly Json[]): Json[] {
   return events.map((event) => (Number(event.t) < 120 ? event : { ...event, t: Number(event.t) + 100 }));
 }
 
-/** Whether the cluster came to rest before the second batch, with no lock running out, and nothing counts rounds. */
+/** Returns whether the cluster is stable before the second batch, with no expiring lock and no round counter. */
 function isAtRest(scenario: Json): boolean {
   const events = scenario.expect as Json[];
   return (
@@ -89,7 +89,7 @@ function isAtRest(scenario: Json): boolean {
   );
 }
 
-/** The same with one more service, left alone by HA. */
+/** Adds one service that HA ignores. */
 function withIgnored(scenario: Json): Json {
   const more = (part: string, entry: Json): Json =>
     scenario[part] === undefined ? {} : { [part]: { ...(scenario[part] as Json), 'vm:99999': entry } };
@@ -106,20 +106,20 @@ const never = (): boolean => false;
 const always = (): boolean => true;
 
 const variations: Readonly<Record<string, Variation>> = {
-  'with other names of nodes in the same order': {
+  'with renamed nodes in the same order': {
     ...renaming(/node(?=\d)/g, 'pve-'),
     // Failing dummies may name the node on which they fail by its number.
     holds: (scenario) => !/"fa:\d{5}[1-9]/.test(JSON.stringify(scenario.service_config)),
   },
-  'with other numbers of guests in the same order': renaming(/(vm|ct):(?=\d)/g, '$1:7'),
-  'with everything in another order in the file': {
+  'with renumbered guests in the same order': renaming(/(vm|ct):(?=\d)/g, '$1:7'),
+  'with the file contents reordered': {
     change: (scenario) => ({
       ...(reversed(scenario) as Json),
       ...(Array.isArray(scenario.rules) ? { rules: [...scenario.rules].reverse() } : {}),
       ...(Array.isArray(scenario.groups) ? { groups: [...scenario.groups].reverse() } : {}),
     }),
   },
-  'with numbers written as texts': { change: (scenario) => withTexts(scenario) as Json },
+  'with numbers written as strings': { change: (scenario) => withTexts(scenario) as Json },
   'with commands that change nothing': {
     change: withIdleCommands,
     outcome: (events) => events.filter((event) => !isIdleCommand(event)),
@@ -128,7 +128,7 @@ const variations: Readonly<Record<string, Variation>> = {
   'with a pause before the second batch': { change: withPause, outcome: afterPause, holds: isAtRest },
   'with one more service that is ignored': {
     change: withIgnored,
-    // Without any service the daemons go idle; one that is ignored keeps them up.
+    // Without any service the daemons go idle, but an ignored one keeps them active.
     holds: (scenario) =>
       Object.keys((scenario.service_config ?? {}) as Json).length > 0 &&
       !batchesOf(scenario)
@@ -141,7 +141,7 @@ describe('variations of recorded scenarios', () => {
   for (const [name, { change, outcome = keep, isIgnored = never, holds = always }] of Object.entries(
     variations,
   ))
-    itWith(folder)(`go alike ${name}`, () => {
+    itWith(folder)(`give the same result ${name}`, () => {
       const files = readdirSync(folder).filter((file) => file.endsWith('.json'));
       let compared = 0;
       for (const file of files) {

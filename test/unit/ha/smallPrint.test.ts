@@ -9,8 +9,8 @@ function play(fields: Record<string, unknown>): HaEvent[] {
   return playEvents({ cmdlist: [switchOn], ...fields });
 }
 
-describe('small print of the HA engine', () => {
-  it('prints ties of imbalance to the even digit, as printf does', () => {
+describe('edge cases of the HA engine', () => {
+  it('rounds imbalance ties to even, as printf does', () => {
     assert.deepEqual([0.125, 0.375, 0.625, 0.875, 1.125].map(twoDecimals), [
       '0.12',
       '0.38',
@@ -21,8 +21,8 @@ describe('small print of the HA engine', () => {
     assert.deepEqual([0, 1, 0.126, 0.5].map(twoDecimals), ['0.00', '1.00', '0.13', '0.50']);
   });
 
-  it('takes a node without figures for one with 24 cores and 128 GiB in dynamic mode', () => {
-    // Small against 128 GiB, so that processors decide; were it 128 KiB, memory would.
+  it('assumes 24 cores and 128 GiB for a node without metrics in dynamic mode', () => {
+    // These are small relative to 128 GiB, so CPU decides. With 128 KiB, memory would.
     const figures = {
       'vm:101': { maxcpu: 12, maxmem: 32 * mebibyte },
       'vm:102': { maxcpu: 6, maxmem: 496 * mebibyte },
@@ -55,7 +55,7 @@ describe('small print of the HA engine', () => {
     assert.ok(!play(crs(false)).some(({ event }) => event === 'startup-keep'));
   });
 
-  it('does no work for a record without identity until the manager changes it', () => {
+  it('runs no job for a record without a uid until the manager changes it', () => {
     const record = { state: 'started', node: 'node1' };
     const scenario = (uid: Record<string, string>) => ({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
@@ -66,7 +66,7 @@ describe('small print of the HA engine', () => {
     assert.equal(starts(play(scenario({}))).length, 0);
   });
 
-  it('takes a limit that is no number for the default of one', () => {
+  it('uses the default of one for a non-numeric limit', () => {
     const events = (limits: Record<string, unknown>) =>
       play({ service_config: { 'fa:190': { node: 'node1', state: 'started', ...limits } } });
     const failing = events({ max_restart: 'often', max_relocate: 'far' });
@@ -74,7 +74,7 @@ describe('small print of the HA engine', () => {
     assert.ok(failing.some(({ to }) => to === 'error'));
   });
 
-  it('refuses orders for names that every object knows, as for any unknown service', () => {
+  it('rejects commands for object prototype keys like any unknown service', () => {
     const service_config = { 'vm:101': { node: 'node1', state: 'started' } };
     for (const sid of ['constructor', '__proto__', 'vm:999'])
       for (const order of [`service ${sid} stop 3`, `service ${sid} migrate node2`]) {
@@ -87,7 +87,7 @@ describe('small print of the HA engine', () => {
     assert.deepEqual([Object.keys(Object), Object.keys(Object.prototype)], [[], []]);
   });
 
-  it('refuses to move a service to a node that is off, and to put such a node in maintenance', () => {
+  it('rejects a move to, and maintenance of, an offline node', () => {
     const events = playTexts({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [
@@ -98,7 +98,7 @@ describe('small print of the HA engine', () => {
     assert.deepEqual(between(events, 120).slice(2), ['120 node1/crm err', '120 node1/crm err']);
   });
 
-  it('refuses to disarm without being told how, and goes on', () => {
+  it('rejects a disarm command without a mode and continues', () => {
     const events = playTexts({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [switchOn, ['crm node1 disarm-ha'], ['service vm:101 stopped']],
@@ -110,7 +110,7 @@ describe('small print of the HA engine', () => {
     assert.ok(events.includes('221 node1/lrm service-status vm:101 stopped'));
   });
 
-  it('leaves a local manager in maintenance until its node is clear, also when maintenance was called off', () => {
+  it('keeps an LRM in maintenance until its node is empty, even after maintenance is canceled', () => {
     const events = playTexts({
       service_config: { 'vm:101': { node: 'node3', state: 'started' } },
       rules: [{ type: 'node-affinity', id: 'pinned', resources: 'vm:101', nodes: 'node3', strict: '1' }],
@@ -133,7 +133,7 @@ describe('small print of the HA engine', () => {
     );
   });
 
-  it('gives up when moving guests that run takes a local manager too long, as each is stopped first', () => {
+  it('aborts if relocating running guests takes an LRM too long', () => {
     const drain = (guests: number) =>
       playTexts({
         service_config: Object.fromEntries(
@@ -150,7 +150,7 @@ describe('small print of the HA engine', () => {
     assert.ok(!quicker.some((text) => text.endsWith('hardware err')));
   });
 
-  it('takes figures for a service before it is added', () => {
+  it('accepts metrics for a service before it is added', () => {
     const figures = [
       'service vm:102 set-static-stats maxcpu 1 maxmem 1024',
       'service vm:102 set-dynamic-stats cpu 1 mem 512',

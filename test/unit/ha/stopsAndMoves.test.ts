@@ -4,7 +4,7 @@ import { between, hardwareOf, play, switchOn } from './playScenario.ts';
 const vm101 = (events: readonly string[]): string[] => events.filter((text) => /vm:101| err$/.test(text));
 
 describe('HA services that are stopped or moved', () => {
-  it('stops a service by order within the time given, and leaves it stopped', () => {
+  it('stops a service on command with the given timeout and leaves it stopped', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       cmdlist: [switchOn, ['service vm:101 stop 30']],
@@ -19,7 +19,7 @@ describe('HA services that are stopped or moved', () => {
     ]);
   });
 
-  it('calls a service faulty that turns out to be on another node than the one it shall move from', () => {
+  it('puts a service in the error state if it is not on its migration source', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node3', state: 'started' } },
       manager_status: {
@@ -35,7 +35,7 @@ describe('HA services that are stopped or moved', () => {
     ]);
   });
 
-  it('recovers a service from its target when that node was lost during the move', () => {
+  it('recovers a service whose target node failed during the move', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'started' } },
       manager_status: {
@@ -57,7 +57,7 @@ describe('HA services that are stopped or moved', () => {
     ]);
   });
 
-  it('starts a stopped service where its configuration was moved by hand', () => {
+  it('starts a stopped service on the node that its configuration was manually moved to', () => {
     const events = play({
       service_config: { 'vm:101': { node: 'node1', state: 'stopped' } },
       cmdlist: [switchOn, ['service vm:101 delete', 'service vm:101 add node2']],
@@ -70,7 +70,7 @@ describe('HA services that are stopped or moved', () => {
     ]);
   });
 
-  it('leaves a service where it was ordered to, though it sat out a maintenance elsewhere before', () => {
+  it('keeps a manually migrated service on its new node after an earlier maintenance', () => {
     const events = play({
       service_config: {
         'vm:101': { node: 'node3', state: 'started' },
@@ -94,7 +94,7 @@ describe('HA services that are stopped or moved', () => {
     );
   });
 
-  it('relocates containers to balance the load, which stops them for a moment', () => {
+  it('rebalances containers by relocating them with a restart', () => {
     const container = { node: 'node1', state: 'started' };
     const events = play({
       service_config: { 'ct:101': container, 'ct:102': container },

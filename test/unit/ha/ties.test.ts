@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestTies, NodeStorage, TiedStorage } from '../../../src/contract/model/guestTies.ts';
+import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import { TiedGuests } from '../../../src/ha/ties/tiedGuests.ts';
 import { buildNode, buildTies } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { guest } from './pictureBuilders.ts';
 
 const disk = (name: string, shared: boolean | null): TiedStorage => ({ name, shared, use: 'disk' });
@@ -53,101 +55,107 @@ function check(
 
 const device = (key: string, mapping: string | null = null) => ({ key, mapping });
 
-describe('whether a guest could start on another node', () => {
+describe('starting a guest on another node', () => {
   const cases: Record<string, Case> = {
-    'yes, when nothing ties it': { ties: {}, can: true },
-    'yes, from shared storage that the node has': { ties: { storages: [disk('ceph', true)] }, can: true },
-    'yes, from a replica, with what it lacks': {
+    'works without local resources': { ties: {}, can: true },
+    'works from shared storage that the node has': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works from a replica, with a note on its age': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
       can: true,
-      notes: /as old as the last replication/,
+      notes: messagePattern(localResourceMessages.startsFromReplica),
     },
-    'yes, with a cloud-init drive on local storage, which is made anew': {
+    'works with a local cloud-init drive, which is regenerated': {
       ties: { storages: [{ ...disk('local-lvm', false), use: 'cloudInit' }] },
       can: true,
     },
-    'no, when its disk is on one node': {
+    'fails if its disk exists on one node only': {
       ties: { storages: [disk('local-lvm', false)] },
       can: false,
-      says: /^its disk on local-lvm is on pve1 only$/,
+      says: new RegExp(
+        `^${messagePattern(localResourceMessages.diskOnlyOnSource, { storage: 'local-lvm', node: 'pve1' }).source}$`,
+      ),
     },
-    'no, when it is replicated to another node only': {
+    'fails if it is replicated only to a different node': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve3'] },
       can: false,
-      says: /on pve1 only/,
+      says: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
     },
-    'no, when the node does not have the shared storage': {
+    'fails if the node lacks the shared storage': {
       ties: { storages: [disk('nfs', true)] },
       can: false,
-      says: /its disk is on nfs, which pve2 does not have/,
+      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'nfs', node: 'pve2' }),
     },
-    'no, when the node cannot use the storage now': {
+    'fails if the storage is unavailable on the node': {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, false)],
       can: false,
-      says: /storage ceph cannot be used on pve2 now/,
+      says: messagePattern(localResourceMessages.storageUnavailable, { storage: 'ceph', node: 'pve2' }),
     },
-    'no, with a device of its node': {
+    'fails with an unmapped PCI device': {
       ties: { hostDevices: [device('hostpci0')] },
       can: false,
-      says: /hostpci0 is a device of pve1/,
+      says: messagePattern(localResourceMessages.unmappedDevice, { device: 'hostpci0', node: 'pve1' }),
     },
-    'not known, when nothing was read': { ties: null, can: null, says: /disks and devices were not read/ },
-    'not known, when replication was not read': {
+    'is uncertain if its configuration was not loaded': {
+      ties: null,
+      can: null,
+      says: messagePattern(localResourceMessages.configNotLoaded),
+    },
+    'is uncertain if replication was not loaded': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: null },
       can: null,
-      says: /replicated to pve2 was not reported/,
+      says: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
     },
-    'not known, when nobody told whether the storage is shared': {
+    'is uncertain if the storage may not be shared': {
       ties: { storages: [disk('ceph', null)] },
       can: null,
-      says: /whether storage ceph is shared was not reported/,
+      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
-    'not known, when the storages of the node were not reported': {
+    "is uncertain if the node's storages were not reported": {
       ties: { storages: [disk('ceph', true)] },
       storages: null,
       can: null,
-      says: /which storages pve2 has were not reported/,
+      says: messagePattern(localResourceMessages.storagesMissing, { node: 'pve2' }),
     },
-    'not known, when the node does not tell whether it can use the storage': {
+    'is uncertain if the storage state was not reported': {
       ties: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, null)],
       can: null,
-      says: /whether ceph can be used on pve2 now was not reported/,
+      says: messagePattern(localResourceMessages.storageStateMissing, { storage: 'ceph', node: 'pve2' }),
     },
-    'not known, with a mapping of which nobody tells the nodes': {
+    'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      says: /whether mapping gpu has a device on pve2/,
+      says: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu', node: 'pve2' }),
     },
-    'not known, with a USB device, which another node may have as well': {
+    'is uncertain with a USB device': {
       ties: { hostDevices: [device('usb0')] },
       can: null,
-      says: /whether pve2 has the device that usb0 passes through/,
+      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'usb0', node: 'pve2' }),
     },
-    'not known, with a file on local storage': {
+    'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      says: /whether pve2 has the file on local/,
+      says: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local', node: 'pve2' }),
     },
-    'not known, with a path of the node': {
+    'is uncertain with a host path': {
       ties: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: null,
-      says: /whether pve2 has \/srv\/data/,
+      says: messagePattern(localResourceMessages.pathMayBeAbsent, { path: '/srv/data', node: 'pve2' }),
     },
-    'no, when one thing stands against it and another is not known': {
+    'fails if there is both a blocker and an uncertainty': {
       ties: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
       can: false,
     },
-    'not known, with volumes of a kind that is not known here': {
+    'is uncertain with an unrecognized kind of volume': {
       ties: { storages: [{ ...disk('ceph', null), use: 'unknown' }] },
       can: null,
     },
   };
   for (const [name, fields] of Object.entries(cases)) check('start', name, fields);
 
-  it('yes on the node where it is, whatever ties it', () => {
+  it('always works on its current node', () => {
     const tied = new TiedGuests({
       guests: [guest(101, 'pve1', { ties: buildTies({ storages: [disk('local-lvm', false)] }) })],
       nodes: [buildNode('pve1', { storages: [...usual] })],
@@ -157,122 +165,135 @@ describe('whether a guest could start on another node', () => {
   });
 });
 
-describe('whether HA could move a running guest', () => {
+describe('migrating a running guest', () => {
   const cases: Record<string, Case> = {
-    'yes, from shared storage': { ties: { storages: [disk('ceph', true)] }, can: true },
-    'yes, with local disks, which are copied': {
+    'works from shared storage': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works with local disks, which are copied': {
       ties: { storages: [disk('local-lvm', false)] },
       can: true,
-      notes: /its disks on local-lvm are copied to pve2, which takes long/,
+      notes: messagePattern(localResourceMessages.copiesDisks, { storages: 'local-lvm', node: 'pve2' }),
     },
-    'yes, with a replica, of which the rest is copied': {
+    'works with a replica, copying only the changes': {
       ties: { storages: [disk('local-lvm', false)], replicatedTo: ['pve2'] },
       can: true,
-      notes: /only what changed since the last replication/,
+      notes: messagePattern(localResourceMessages.copiesChanges),
     },
-    'yes, a container with local disks, while it is stopped': {
+    'works for a container with local disks, while it is stopped': {
       ties: { storages: [disk('local-lvm', false)] },
       kind: 'lxc',
       can: true,
-      notes: /copied to pve2 while it is stopped/,
+      notes: messagePattern(localResourceMessages.copiesWhileStopped, { node: 'pve2' }),
     },
-    'no, a linked clone on local storage': {
+    'fails for a linked clone on local storage': {
       ties: { storages: [disk('local-lvm', false)], isLinkedClone: true },
       can: false,
-      says: /it is a linked clone on local-lvm, which cannot be copied/,
+      says: messagePattern(localResourceMessages.linkedClone, { storages: 'local-lvm' }),
     },
-    'yes, a linked clone on shared storage, snapshots included': {
+    'works for a linked clone with snapshots on shared storage': {
       ties: { storages: [disk('ceph', true)], isLinkedClone: true, hasSnapshot: true },
       can: true,
     },
-    'no, with a snapshot on local disks that are not replicated there': {
+    'fails with a snapshot on local disks that are not replicated to the target': {
       ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve3'] },
       can: false,
-      says: /it has a snapshot, and its disks on local-lvm are not replicated to pve2/,
+      says: messagePattern(localResourceMessages.snapshotNotReplicated, {
+        storages: 'local-lvm',
+        node: 'pve2',
+      }),
     },
-    'yes, with a snapshot on local disks that are replicated there': {
+    'works with a snapshot on local disks that are replicated to the target': {
       ties: { storages: [disk('local-lvm', false)], hasSnapshot: true, replicatedTo: ['pve2'] },
       can: true,
     },
-    'no, a container with a snapshot on local storage that keeps it': {
+    'fails for a container with a snapshot on LVM-thin': {
       ties: { storages: [disk('local-lvm', false)], hasSnapshot: true },
       kind: 'lxc',
       can: false,
-      says: /a snapshot, which local-lvm cannot send along \(lvmthin\)/,
+      says: messagePattern(localResourceMessages.snapshotCannotMigrate, {
+        storage: 'local-lvm',
+        type: 'lvmthin',
+      }),
     },
-    'yes, a container with a snapshot on ZFS': {
+    'works for a container with a snapshot on ZFS': {
       ties: { storages: [disk('tank', false)], hasSnapshot: true },
       storages: [has('tank', false, true, 'zfspool')],
       kind: 'lxc',
       can: true,
-      notes: /copied/,
+      notes: messagePattern(localResourceMessages.copiesWhileStopped),
     },
-    'no, with a disk on a kind of local storage that sends none': {
+    'fails with a disk on a storage type that cannot migrate': {
       ties: { storages: [disk('san', false)] },
       storages: [has('san', false, true, 'iscsidirect')],
       can: false,
-      says: /its disk on san cannot be copied \(iscsidirect\)/,
+      says: messagePattern(localResourceMessages.storageCannotMigrate, {
+        storage: 'san',
+        type: 'iscsidirect',
+      }),
     },
-    'not known, with a disk on a local storage of a kind that was not reported': {
+    'is uncertain with a disk on a local storage of unknown type': {
       ties: { storages: [disk('san', false)] },
       storages: [has('san', false, true, null)],
       can: null,
-      says: /can be copied depends on its kind, which was not reported/,
+      says: messagePattern(localResourceMessages.storageTypeMissing),
     },
-    'not known, a template on local storage, whose clones may keep it': {
+    'is uncertain for a template on local storage': {
       ties: { storages: [disk('local-lvm', false)] },
       isTemplate: true,
       can: null,
-      says: /linked clones may stand on its disks on local-lvm/,
+      says: messagePattern(localResourceMessages.templateMayHaveClones, { storages: 'local-lvm' }),
     },
-    'no, with a device of its node': {
+    'fails with a passed-through device': {
       ties: { hostDevices: [device('usb0')] },
       can: false,
-      says: /usb0 is passed through from its node/,
+      says: messagePattern(localResourceMessages.passthroughBlocksLive, { device: 'usb0' }),
     },
-    'no, with a shared folder of its node': {
+    'fails with a virtiofs share': {
       ties: { hostDevices: [device('virtiofs0', 'share')] },
       can: false,
       says: /virtiofs0/,
     },
-    'no, when the other node has no storage of that name': {
+    'fails if the target lacks the storage': {
       ties: { storages: [disk('zfs2', false)] },
       can: false,
-      says: /its disk is on zfs2, which pve2 does not have/,
+      says: messagePattern(localResourceMessages.diskStorageAbsent, { storage: 'zfs2', node: 'pve2' }),
     },
-    'no, with a mount of its node': {
+    'fails with a bind mount': {
       ties: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: false,
-      says: /\/srv\/data is mounted from its node/,
+      says: messagePattern(localResourceMessages.bindMount, { path: '/srv/data' }),
     },
-    'no, with a disk that is one of its node': {
+    'fails with a host disk': {
       ties: { hostPaths: ['/dev/sdb'] },
       can: false,
-      says: /its disk \/dev\/sdb is one of its node/,
+      says: messagePattern(localResourceMessages.hostDisk, { path: '/dev/sdb' }),
     },
-    'not known, a container with a device of its node': {
+    'is uncertain for a container with a host device': {
       ties: { hostDevices: [device('dev0')] },
       kind: 'lxc',
       can: null,
-      says: /whether pve2 has the device that dev0 passes through/,
+      says: messagePattern(localResourceMessages.deviceMayBeAbsent, { device: 'dev0', node: 'pve2' }),
     },
-    'not known, with a mapped device': {
+    'is uncertain with a mapped device': {
       ties: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
-      says: /only if mapping gpu is marked for that/,
+      says: messagePattern(localResourceMessages.mappingMustSupportLive, { mapping: 'gpu' }),
     },
-    'not known, with a file on local storage': {
+    'is uncertain with a file on local storage': {
       ties: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
-      says: /its file on local may keep it here/,
+      says: messagePattern(localResourceMessages.localFileMayBlock, { storage: 'local' }),
     },
-    'not known, when nobody told whether the storage is shared': {
+    'is uncertain if the storage may not be shared': {
       ties: { storages: [disk('ceph', null)] },
       can: null,
-      says: /whether storage ceph is shared was not reported/,
+      says: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
-    'not known, when nothing was read': { ties: null, can: null, says: /were not read/ },
+    'is uncertain if its configuration was not loaded': {
+      ties: null,
+      can: null,
+      says: messagePattern(localResourceMessages.configNotLoaded),
+    },
   };
   for (const [name, fields] of Object.entries(cases)) check('move', name, fields);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { rateByTopsis } from '../../../src/ha/usage/topsis.ts';
 
-describe('rating by several criteria', () => {
-  it('gives the best of all criteria one and the worst of all nought', () => {
+describe('rateByTopsis', () => {
+  it('rates the best alternative 1 and the worst 0', () => {
     assert.deepEqual(
       rateByTopsis(
         [
@@ -27,7 +27,7 @@ describe('rating by several criteria', () => {
     assert.ok(best > other);
   });
 
-  it('tells equal alternatives apart in nothing, and copes with columns of zeros', () => {
+  it('rates equal alternatives equally and handles columns of zeros', () => {
     assert.deepEqual(
       rateByTopsis(
         [

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
+import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import {
   buildCluster,
   buildFencing,
@@ -12,11 +15,12 @@ import {
   buildNode,
   buildTies,
 } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
 
-describe('what happens when a node dies', () => {
-  it('tells where each resource goes, in the order of the manager', () => {
+describe('the node failure prediction', () => {
+  it("predicts each resource's target in the manager's order", () => {
     const reported = whatIf(
       pictureWith({
         resources: [service(101, 'pve1'), service(103, 'pve3'), service(104, 'pve3')],
@@ -36,7 +40,7 @@ describe('what happens when a node dies', () => {
     assert.deepEqual(reported.quorum, { votesBefore: 3, votesAfter: 2, neededVotes: 2, holds: true });
   });
 
-  it('tells at a split what the side with quorum does, and nothing where the answers may be of the other side', () => {
+  it('predicts for the quorate partition only if the data is known to come from it', () => {
     const fateWith = (answeringNode: string, endpoint: string, online = false) => {
       const views = [
         { endpoint: 'a', node: 'pve1', quorate: true, atMs: 0, error: null },
@@ -60,7 +64,7 @@ describe('what happens when a node dies', () => {
     assert.equal(fateWith('pve1', 'b', true), 'unknown');
   });
 
-  it('without quorum resets the nodes with a watchdog, and what runs there stays down with or without HA', () => {
+  it('self-fences nodes with a watchdog without quorum, and leaves their guests down', () => {
     const reported = whatIf(
       pictureWith({ guests: [guest(101, 'pve1'), guest(201, 'pve1', { haManaged: 'notManaged' })] }),
       ['pve2', 'pve3'],
@@ -72,10 +76,13 @@ describe('what happens when a node dies', () => {
       reported.unmanaged.map(({ vmid }) => vmid),
       [201],
     );
-    assert.match(reported.timeline.map(({ text }) => text).join(' '), /Quorum is lost/);
+    assert.match(
+      reported.timeline.map(({ text }) => text).join(' '),
+      messagePattern(predictionMessages.timelineQuorumLost),
+    );
   });
 
-  it('without quorum leaves a node alone that holds no watchdog, and says so where that was not reported', () => {
+  it('does not self-fence a node without a watchdog, and reports an unknown watchdog state', () => {
     const left = (lrm: Parameters<typeof buildLrm>[0] | null, resources = [service(102, 'pve2')]) =>
       whatIf(
         pictureWith({
@@ -94,23 +101,29 @@ describe('what happens when a node dies', () => {
       ['pve1'],
     );
     const unreported = left(null, draining);
-    assert.match(unreported.unknowns.join(), /Whether pve1 would reset without quorum was not reported/);
+    assert.match(
+      unreported.unknowns.join(),
+      messagePattern(predictionMessages.nodesMaySelfFence, { nodes: 'pve1' }),
+    );
     assert.deepEqual([unreported.resets, unreported.resources[0]?.fate], [[], 'unknown']);
     const unclear = left({ state: 'active' }, [service(101, 'pve1', { requestState: null })]);
     assert.equal(unclear.resources[0]?.fate, 'unknown');
   });
 
-  it('says that the order in which nodes are fenced may decide, unless a new master waits for all of them', () => {
+  it('warns that the fencing order can matter, unless the master fails too', () => {
     const five = pictureWith({
       cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) => buildNode(`pve${number}`, { haState: 'online', votes: 1 })),
     });
-    assert.match(whatIf(five, ['pve2', 'pve3']).unknowns.join(), /fenced some seconds apart/);
+    assert.match(
+      whatIf(five, ['pve2', 'pve3']).unknowns.join(),
+      messagePattern(predictionMessages.staggeredFencing),
+    );
     assert.deepEqual(whatIf(five, ['pve1', 'pve3']).unknowns, []);
     assert.deepEqual(whatIf(five, ['pve3', 'pve4']).unknowns, []);
   });
 
-  it('places what still waits on a node that was lost before, and blames no other node for what finds none', () => {
+  it('also recovers resources from an earlier failure, and omits those that were already stuck', () => {
     const picture = pictureWith({
       cluster: buildCluster('prod', { quorum: { votes: 4, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) =>
@@ -145,14 +158,14 @@ describe('what happens when a node dies', () => {
     );
   });
 
-  it('counts no memory for what is taken over without being started', () => {
+  it('counts no memory for a resource that is reassigned without being started', () => {
     const stopped = service(103, 'pve3', { crmState: 'stopped', requestState: 'stopped' });
     const { targets, resources } = whatIf(pictureWith({ resources: [stopped] }), ['pve3']);
     assert.equal(resources[0]?.fate, 'takenOver');
     assert.ok(targets.every(({ beforeBytes, afterBytes }) => beforeBytes === afterBytes));
   });
 
-  it('shows what runs in error or frozen, because HA starts it nowhere else', () => {
+  it('reports running resources in the error or freeze state as not recovered', () => {
     for (const crmState of ['error', 'freeze'])
       for (const lost of [['pve3'], ['pve2', 'pve3']]) {
         const left = pictureWith({ resources: [service(103, 'pve3', { crmState, state: crmState })] });
@@ -164,7 +177,7 @@ describe('what happens when a node dies', () => {
       }
   });
 
-  it('counts only what is started as started, and only nodes as fenced that carried something', () => {
+  it('counts started and stopped resources separately, and fences only nodes with resources', () => {
     const picture = pictureWith({
       cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
       nodes: [1, 2, 3, 4, 5].map((number) => buildNode(`pve${number}`)),
@@ -176,22 +189,22 @@ describe('what happens when a node dies', () => {
     assert.deepEqual(
       whatIf(picture, ['pve3', 'pve4']).timeline.map(({ text }) => text),
       [
-        'pve3, pve4 die.',
-        'pve3 is fenced.',
-        '1 resource starts elsewhere.',
-        '1 stopped resource changes its node.',
+        predictionMessages.timelineNodesFail({ nodes: 'pve3, pve4', count: 2 }),
+        predictionMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
+        predictionMessages.timelineRecovered({ count: 1 }),
+        predictionMessages.timelineReassigned({ count: 1 }),
       ],
     );
   });
 
-  it('does not know what happens when a node dies that the cluster does not have', () => {
+  it('is unknown for a node that is not in the cluster', () => {
     const { quorum, resources, unknowns } = whatIf(pictureWith(), ['pve9']);
     assert.deepEqual([quorum.holds, quorum.votesAfter], [null, null]);
     assert.ok(resources.every(({ fate }) => fate === 'unknown'));
-    assert.deepEqual(unknowns, ['The cluster has no node pve9.']);
+    assert.deepEqual(unknowns, [missingDataMessages.nodeNotFound({ node: 'pve9' })]);
   });
 
-  it('knows that nobody takes over from a node that stands alone', () => {
+  it('predicts no recovery for a standalone node', () => {
     const alone = pictureWith({
       cluster: buildCluster('edge', {
         mode: 'standalone',
@@ -206,11 +219,18 @@ describe('what happens when a node dies', () => {
     assert.deepEqual([lost, quorum.holds, unmanaged.length, isExact], [['pve1'], false, 1, true]);
   });
 
-  it('says that a machine may be too large for the node where it lands', () => {
+  it('warns that a VM may be too large for its target', () => {
     const guests = [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { maxMemoryBytes: 64 * gib })];
     const { resources, isExact } = whatIf(pictureWith({ guests }), ['pve3']);
     assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', 'pve1', false]);
-    assert.match(resources[0]?.why ?? '', /its 64 GiB of memory are more than pve1 has \(16 GiB\)/);
+    assert.match(
+      resources[0]?.why ?? '',
+      messagePattern(localResourceMessages.exceedsNodeMemory, {
+        memory: '64 GiB',
+        node: 'pve1',
+        available: '16 GiB',
+      }),
+    );
   });
 
   it('names the rule that leaves a resource without a node', () => {
@@ -221,16 +241,22 @@ describe('what happens when a node dies', () => {
       strict: true,
     });
     const [stuck] = whatIf(pictureWith({ rules: [strict] }), ['pve3']).resources;
-    assert.deepEqual([stuck?.fate, stuck?.why], ['stuck', 'Rule gpu allows only pve3.']);
+    assert.deepEqual(
+      [stuck?.fate, stuck?.why],
+      ['stuck', predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })],
+    );
     const off = service(103, 'pve3', { requestState: 'stopped', crmState: 'stopped' });
     const without = whatIf(pictureWith({ rules: [strict], resources: [off] }), ['pve3']);
-    assert.deepEqual([without.resources, without.staying], [[], 1], 'nobody misses what is off');
+    assert.deepEqual([without.resources, without.staying], [[], 1], 'a stopped resource is unaffected');
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
     const [waiting] = whatIf(pictureWith({ rules: [apart] }), ['pve3']).resources;
-    assert.deepEqual([waiting?.fate, waiting?.why?.startsWith('Rule apart')], ['stuck', true]);
+    assert.deepEqual(
+      [waiting?.fate, waiting?.why],
+      ['stuck', predictionMessages.separatedOnAllNodes({ rule: 'apart' })],
+    );
   });
 
-  it('weighs no rule that HA leaves out, and blames none for anything', () => {
+  it('neither applies nor blames a rule that HA ignores', () => {
     const only = (name: string, node: string, fields = {}) =>
       rule(name, {
         kind: 'nodeAffinity',
@@ -247,49 +273,57 @@ describe('what happens when a node dies', () => {
     }
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
     const [stuck] = whatIf(pictureWith({ rules: [refused, apart] }), ['pve3']).resources;
-    assert.match(stuck?.why ?? '', /^Rule apart/);
+    assert.match(stuck?.why ?? '', messagePattern(predictionMessages.separatedOnAllNodes, { rule: 'apart' }));
   });
 
-  it('does not let a node die that is off already', () => {
+  it('reports a node that is already offline as such', () => {
     const nodes = pictureWith().nodes.map((node) =>
       node.name === 'pve3' ? { ...node, online: false, haState: 'maintenance' } : node,
     );
     const startOf = (...lost: string[]) =>
       whatIf(pictureWith({ nodes, resources: [] }), lost)
-        .timeline.filter(({ text }) => /dies|off/.test(text))
+        .timeline.slice(0, -1)
         .map(({ text }) => text);
-    assert.deepEqual(startOf('pve3'), ['pve3 is off already.']);
-    assert.deepEqual(startOf('pve3', 'pve1'), ['pve3 is off already.', 'pve1 dies.']);
+    const alreadyOffline = predictionMessages.timelineAlreadyOffline({ nodes: 'pve3', count: 1 });
+    assert.deepEqual(startOf('pve3'), [alreadyOffline]);
+    assert.deepEqual(startOf('pve3', 'pve1'), [
+      alreadyOffline,
+      predictionMessages.timelineNodesFail({ nodes: 'pve1', count: 1 }),
+      predictionMessages.timelineQuorumLost(),
+    ]);
   });
 
-  it('is not exact while HA has a resource on a node that is no member, or calls a node what nobody knows', () => {
+  it('is not exact with a resource on an unknown node or an unrecognized node state', () => {
     const stray = whatIf(pictureWith({ resources: [service(101, 'pve9'), service(102, 'pve2')] }), ['pve1']);
     assert.deepEqual(
       [stray.isExact, stray.unknowns],
-      [false, ['HA has 1 resource on pve9, not a node of this cluster.']],
+      [false, [missingDataMessages.resourcesOnUnknownNodes({ count: 1, nodes: 'pve9' })]],
     );
     const nodes = pictureWith().nodes.map((node) =>
       node.name === 'pve3' ? { ...node, haState: 'banana' } : node,
     );
     const odd = whatIf(pictureWith({ nodes }), ['pve1']);
-    assert.deepEqual(odd.unknowns, ['What the HA manager makes of pve3 was not understood.']);
+    assert.deepEqual(odd.unknowns, [missingDataMessages.nodeHaStateUnrecognized({ nodes: 'pve3' })]);
   });
 
-  it('takes longer when the master dies with its node', () => {
+  it('takes longer if the master fails', () => {
     const ends = (lost: string): number | undefined => whatIf(pictureWith(), [lost]).timeline.at(-1)?.atS;
     assert.equal(ends('pve3'), 120);
     assert.equal(ends('pve1'), 180);
   });
 
-  it('announces no fence for a node on which HA has nothing to recover', () => {
+  it('predicts no fencing for a node without HA resources', () => {
     const texts = whatIf(pictureWith({ resources: [service(101, 'pve1')] }), ['pve3']).timeline;
     assert.deepEqual(
       texts.map(({ text }) => text),
-      ['pve3 dies.', 'HA has nothing to start elsewhere.'],
+      [
+        predictionMessages.timelineNodesFail({ nodes: 'pve3', count: 1 }),
+        predictionMessages.timelineNothingToRecover(),
+      ],
     );
   });
 
-  it('says which guests stay down because nobody manages them, and counts memory at its limit', () => {
+  it('lists unmanaged guests and counts the full memory of recovered ones', () => {
     const reported = whatIf(
       pictureWith({
         guests: [guest(103, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
@@ -309,7 +343,7 @@ describe('what happens when a node dies', () => {
     );
   });
 
-  it('does not wait for the state of a resource that HA is told to ignore, which stays down', () => {
+  it('treats an ignored resource as an unmanaged guest', () => {
     const reported = whatIf(
       pictureWith({
         resources: [service(103, 'pve3', { crmState: null, state: 'ignored', requestState: 'ignored' })],
@@ -334,14 +368,14 @@ describe('what happens when a node dies', () => {
     );
   });
 
-  it('leaves out a resource that is being removed', () => {
+  it('omits a resource that is being removed', () => {
     const reported = whatIf(pictureWith({ resources: [service(103, 'pve3', { configured: false })] }), [
       'pve3',
     ]);
     assert.deepEqual([reported.resources, reported.staying], [[], 0]);
   });
 
-  it('tells no move that hangs on whether a resource goes to a better node, but where it is started anew', () => {
+  it('predicts recovery but no failback if the failback setting is unknown', () => {
     const group = buildGroup('db', {
       nodes: [
         { name: 'pve2', priority: 2 },
@@ -362,7 +396,7 @@ describe('what happens when a node dies', () => {
     assert.deepEqual(fatesWith(null), [false, 'vm:101 unknown null', anew]);
   });
 
-  it('promises no node its load while something may come of which the place is not known', () => {
+  it('predicts no node load while a resource has an unknown target', () => {
     const home = rule('home', { kind: 'nodeAffinity', resources: ['vm:103'], strict: null });
     const resources = [service(101, 'pve1'), service(103, 'pve3'), service(104, 'pve3')];
     const guests = [guest(101, 'pve1'), guest(103, 'pve3'), guest(104, 'pve3')];
@@ -379,10 +413,14 @@ describe('what happens when a node dies', () => {
       [null, null],
       [null, null],
     ]);
-    assert.deepEqual(loadsWith([{ ...home, nodes: places }], 9 * gib)[1], [1, 17], 'too much stays too much');
+    assert.deepEqual(
+      loadsWith([{ ...home, nodes: places }], 9 * gib)[1],
+      [1, 17],
+      'an overcommitted node is still reported',
+    );
   });
 
-  it('keeps nothing down, and breaks nothing, for a rule that may be switched off', () => {
+  it('reports neither a stuck resource nor a violation for a rule that may be disabled', () => {
     const only = { kind: 'nodeAffinity' as const, strict: true, resources: ['vm:103'] };
     const reported = (disabled: boolean | null) => {
       const rules = [
@@ -398,7 +436,7 @@ describe('what happens when a node dies', () => {
     assert.deepEqual(reported(true), ['recovers', []]);
   });
 
-  it('tells no place that hangs on what nobody could read', () => {
+  it('predicts no target that depends on unreadable data', () => {
     const home = { kind: 'nodeAffinity' as const, resources: ['vm:103'] };
     const cases: [Partial<ClusterPicture>, RegExp][] = [
       ...[
@@ -409,7 +447,7 @@ describe('what happens when a node dies', () => {
         { nodes: [] },
       ].map((fields): [Partial<ClusterPicture>, RegExp] => [
         { rules: [rule('home', { ...home, ...fields })] },
-        /was not understood/,
+        messagePattern(predictionMessages.ruleNotUnderstood),
       ]),
       [
         {
@@ -418,51 +456,65 @@ describe('what happens when a node dies', () => {
             rule('near', { resources: ['vm:102', 'vm:103'] }),
           ],
         },
-        /was not understood/,
+        messagePattern(predictionMessages.ruleNotUnderstood),
       ],
-      [{ resources: [service(103, 'pve3', { requestState: 'sideways' })] }, /Its request state/],
+      [
+        { resources: [service(103, 'pve3', { requestState: 'sideways' })] },
+        messagePattern(predictionMessages.requestStateMissing),
+      ],
       [
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
-        /never read/,
+        messagePattern(predictionMessages.rulesNotLoaded),
       ],
     ];
     for (const [fields, why] of cases) {
       const { resources, isExact, timeline } = whatIf(pictureWith(fields), ['pve3']);
       assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', null, false]);
       assert.match(resources[0]?.why ?? '', why);
-      assert.match(timeline.at(-1)?.text ?? '', /1 resource cannot be foreseen/);
+      assert.match(
+        timeline.at(-1)?.text ?? '',
+        messagePattern(predictionMessages.timelineUnpredictable, { count: 1 }),
+      );
     }
     const master = buildMaster({ state: 'unknown', node: null });
     assert.match(
       whatIf(pictureWith({ cluster: buildCluster('prod', { master }) }), ['pve3']).unknowns.join(),
-      /Which node is the HA master was not reported/,
+      messagePattern(missingDataMessages.masterMissing),
     );
   });
 
-  it('never guesses: what was not reported is named, and nothing is called exact then', () => {
+  it('names every missing input and is then not exact', () => {
     const cases: [string, Partial<ClusterPicture>, RegExp][] = [
       [
         'votes',
         { nodes: pictureWith().nodes.map((node) => ({ ...node, votes: null })) },
-        /Votes were not reported/,
+        messagePattern(missingDataMessages.votesIncomplete),
       ],
-      ['states', { resources: [service(103, 'pve3', { crmState: null })] }, /state of 1 HA resource/],
+      [
+        'states',
+        { resources: [service(103, 'pve3', { crmState: null })] },
+        messagePattern(missingDataMessages.resourceStateMissing, { count: 1 }),
+      ],
       [
         'rules',
         { cluster: buildCluster('prod', { sections: { haRules: { state: 'failed' } } }) },
-        /The list of HA rules could not be read/,
+        messagePattern(missingDataMessages.sectionFailed, { section: missingDataMessages.haRulesSection() }),
       ],
-      ['age', { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 2 } }) }, /is old/],
+      [
+        'age',
+        { cluster: buildCluster('prod', { freshness: { consecutiveFailures: 2 } }) },
+        messagePattern(missingDataMessages.stale),
+      ],
       [
         'scheduler',
         { cluster: buildCluster('prod', { master: buildMaster({ scheduler: 'unknown' }) }) },
-        /How HA compares nodes was not reported/,
+        messagePattern(missingDataMessages.schedulerMissing),
       ],
-      ['node', {}, /no node pve9/],
+      ['node', {}, messagePattern(missingDataMessages.nodeNotFound, { node: 'pve9' })],
       [
         'manager',
         { cluster: buildCluster('prod', { master: buildMaster({ state: 'silent' }) }) },
-        /The HA manager is silent/,
+        messagePattern(missingDataMessages.masterUnresponsive),
       ],
       [
         'local manager',
@@ -471,12 +523,12 @@ describe('what happens when a node dies', () => {
             node.name === 'pve1' ? { ...node, lrm: buildLrm({ state: 'silent' }) } : node,
           ),
         },
-        /places on pve1 may not start/,
+        messagePattern(missingDataMessages.lrmUnresponsive, { nodes: 'pve1' }),
       ],
       [
         'unknown guest',
         { rules: [rule('apart', { affinity: 'negative', resources: ['vm:103', 'vm:999'] })] },
-        /Rule apart names vm:999, which this cluster does not have/,
+        messagePattern(missingDataMessages.ruleListsUnknownGuest, { rule: 'apart', sid: 'vm:999' }),
       ],
     ];
     for (const [name, fields, expected] of cases) {
@@ -493,8 +545,8 @@ describe('what happens when a node dies', () => {
   });
 });
 
-describe('foresight by static load', () => {
-  it('sends things elsewhere than counting would', () => {
+describe('the prediction with the static load scheduler', () => {
+  it('selects different nodes than the basic scheduler', () => {
     const differing = Array.from({ length: 120 }, (_, seed) => {
       const places = (scheduler: 'basic' | 'static') => {
         const { nodes, homes, picture } = randomCluster(seed, { scheduler });
@@ -505,7 +557,7 @@ describe('foresight by static load', () => {
     assert.ok(differing > 40, `only ${differing} of 120 clusters differ`);
   });
 
-  it('names sizes that were not reported, and says how nodes are compared then', () => {
+  it('reports missing sizes and the fallback that is used', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
     const doubts = (fields: Partial<ClusterPicture>): string => {
       const reported = whatIf(pictureWith({ cluster, ...fields }), ['pve3']);
@@ -516,16 +568,19 @@ describe('foresight by static load', () => {
     assert.equal(doubts({}), '');
     assert.match(
       doubts({ nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, maxCpu: null } : node)) }),
-      /memory pve2 has was not reported, so nodes are compared by count/,
+      messagePattern(missingDataMessages.nodeSizeMissingStatic, { nodes: 'pve2' }),
     );
-    assert.match(doubts({ guests: guests.slice(1) }), /How large 1 HA resource is was not reported/);
+    assert.match(
+      doubts({ guests: guests.slice(1) }),
+      messagePattern(missingDataMessages.resourceSizeMissing, { count: 1 }),
+    );
     assert.match(
       doubts({ guests: guests.map((one) => ({ ...one, maxMemoryBytes: null })) }),
-      /How large 3 HA resources are/,
+      messagePattern(missingDataMessages.resourceSizeMissing, { count: 3 }),
     );
   });
 
-  it('does not take the cores of a container for its limit where they may stand for none', () => {
+  it('reports a container that may have no CPU limit', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
     const reported = (cores: number) =>
       whatIf(
@@ -537,17 +592,20 @@ describe('foresight by static load', () => {
         }),
         ['pve3'],
       );
-    assert.match(reported(16).unknowns.join(), /Whether 1 container is limited in cores is not known/);
+    assert.match(
+      reported(16).unknowns.join(),
+      messagePattern(missingDataMessages.coreLimitUnknown, { count: 1 }),
+    );
     assert.deepEqual([reported(8).unknowns, reported(8).isExact], [[], true]);
   });
 });
 
-describe('foresight and the engine', () => {
+describe('the node failure prediction compared with the engine', () => {
   const cases = (['basic', 'static', 'dynamic'] as const).flatMap((scheduler) =>
     Array.from({ length: scheduler === 'basic' ? 60 : 90 }, (_, index) => ({ scheduler, seed: index + 1 })),
   );
   for (const { scheduler, seed } of cases)
-    it(`agree on where everything goes in cluster ${seed} by ${scheduler} load`, () => {
+    it(`predicts every target in cluster ${seed} with the ${scheduler} scheduler`, () => {
       const { nodes, sids, play, picture, pick } = randomCluster(seed, {
         priorities: seed % 2 === 0,
         scheduler,
@@ -560,7 +618,9 @@ describe('foresight and the engine', () => {
       const after = play([start, [], [], lost.map((name) => `power ${name} off`)]);
       const reported = whatIf(picture(before), lost);
       assert.equal(reported.quorum.holds, true);
-      const isOpen = scheduler === 'dynamic' || /still be on its way/.test(reported.unknowns.join());
+      const isOpen =
+        scheduler === 'dynamic' ||
+        messagePattern(predictionMessages.movesMayOverlap).test(reported.unknowns.join());
       assert.equal(reported.isExact, !isOpen, reported.unknowns.join());
       const fates = new Map(
         reported.resources.map(({ sid, fate, to }) => [sid, fate === 'stuck' ? null : to]),
@@ -597,37 +657,39 @@ describe('a guest that HA places where it cannot start', () => {
     return { ...answer, fated: answer.resources[0] };
   };
 
-  it('stays down when its disk died with the node, after every try that HA makes', () => {
+  it('stays down after all attempts if its disk was on the failed node', () => {
     const { fated, timeline, isExact, targets } = reported(local());
     assert.deepEqual([fated?.fate, fated?.from, fated?.to], ['fails', 'pve3', 'pve2']);
+    const reason = localResourceMessages.diskOnlyOnSource({ storage: 'local-lvm', node: 'pve3' });
     assert.equal(
       fated?.why,
-      'It cannot start on pve1: its disk on local-lvm is on pve3 only. Placed on pve2, but it cannot start there: its disk on local-lvm is on pve3 only.',
+      `${predictionMessages.firstStartFails({ node: 'pve1', reason })} ${predictionMessages.startBlocked({ node: 'pve2', reason })}`,
     );
     assert.equal(isExact, true);
-    assert.match(timeline.map(({ text }) => text).join(' '), /1 is placed where it cannot start/);
+    assert.match(
+      timeline.map(({ text }) => text).join(' '),
+      messagePattern(predictionMessages.timelineStartFails, { count: 1 }),
+    );
     assert.deepEqual(
       targets.map(({ beforeBytes, afterBytes }) => beforeBytes === afterBytes),
       [true, true],
     );
   });
 
-  it('starts from a replica, with a word on the age of its data', () => {
+  it('starts from a replica, with a note on the age of its data', () => {
     const { fated } = reported(local({ replicatedTo: ['pve1', 'pve2'] }));
     assert.deepEqual([fated?.fate, fated?.to], ['recovers', 'pve1']);
-    assert.match(fated?.why ?? '', /^Its data on local-lvm is as old as the last replication then\.$/);
+    assert.equal(fated?.why, localResourceMessages.startsFromReplica({ storage: 'local-lvm' }));
   });
 
-  it('is tried elsewhere as often as HA relocates it', () => {
+  it('is tried on other nodes up to its relocation limit', () => {
     const nfs = buildTies({ storages: [{ name: 'nfs', shared: true, use: 'disk' }] });
     const crowded = [...pictureWith().resources, service(104, 'pve1')];
     const guestsThen = [...guests.slice(0, 2), guest(104, 'pve1'), guest(103, 'pve3', { ties: nfs })];
     const { fated } = reported(null, { resources: crowded, guests: guestsThen });
     assert.deepEqual([fated?.fate, fated?.to], ['recovers', 'pve1']);
-    assert.match(
-      fated?.why ?? '',
-      /^It cannot start on pve2: its disk is on nfs, which pve2 does not have\.$/,
-    );
+    const reason = localResourceMessages.diskStorageAbsent({ storage: 'nfs', node: 'pve2' });
+    assert.equal(fated?.why, predictionMessages.firstStartFails({ node: 'pve2', reason }));
     const stays = reported(null, {
       resources: crowded.map((one) => (one.sid === 'vm:103' ? { ...one, maxRelocate: 0 } : one)),
       guests: guestsThen,
@@ -638,24 +700,21 @@ describe('a guest that HA places where it cannot start', () => {
       guests: guestsThen,
     });
     assert.deepEqual([unreported.fated?.fate, unreported.isExact], ['unknown', false]);
-    assert.match(unreported.fated?.why ?? '', /On how many others HA tries it was not reported/);
+    assert.match(unreported.fated?.why ?? '', messagePattern(predictionMessages.relocationLimitMissing));
   });
 
-  it('is not known to start when its disks were not read, and nothing is exact then', () => {
+  it('has an unknown outcome if its disks were not loaded', () => {
     const { fated, isExact, unknowns } = reported(null);
     assert.deepEqual([fated?.fate, fated?.to, isExact], ['unknown', 'pve1', false]);
-    assert.equal(
-      unknowns.join(),
-      'Disks and devices of 1 HA resource were not read, so whether it can run elsewhere is not known.',
-    );
+    assert.equal(unknowns.join(), predictionMessages.configsNotLoaded({ count: 1 }));
     assert.equal(reported(local({ replicatedTo: null })).fated?.fate, 'unknown');
     assert.match(
       reported(local({ replicatedTo: null })).unknowns.join(),
-      /Whether 1 HA resource can run where HA wants it/,
+      messagePattern(predictionMessages.startsUncertain, { count: 1 }),
     );
   });
 
-  it('does not matter for one that HA takes over without starting it', () => {
+  it('is unaffected if HA reassigns it without starting it', () => {
     const stopped = service(103, 'pve3', { crmState: 'stopped', requestState: 'stopped' });
     assert.deepEqual(
       reported(null, { resources: [stopped] }).resources.map(({ fate }) => fate),

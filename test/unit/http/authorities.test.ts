@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { NoAuthorities, readAuthorities } from '../../../src/http/authorities.ts';
+import { httpMessages } from '../../../src/http/httpMessages.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
-describe('a file with authorities', () => {
+describe('a CA file', () => {
   let pem: string;
   let key: string;
   before(async () => {
@@ -18,10 +20,10 @@ describe('a file with authorities', () => {
       assert.ok(error instanceof NoAuthorities);
       return error.message;
     }
-    return assert.fail('was taken');
+    return assert.fail('the file was accepted');
   };
 
-  it('is read as people save it: line ends of Windows, UTF-16, text around, several certificates, DER', () => {
+  it('can have CRLF line endings, UTF-16, surrounding text, several certificates or DER encoding', () => {
     const windows = pem.replaceAll('\n', '\r\n');
     for (const bytes of [
       Buffer.from(pem),
@@ -35,10 +37,10 @@ describe('a file with authorities', () => {
     assert.equal(readAuthorities(Buffer.from(pem + windows)), pem + pem);
   });
 
-  it('is refused in words when it holds none', () => {
-    assert.match(fault(Buffer.from('')), /is empty/);
-    assert.match(fault(Buffer.from(key)), /private key and no certificate/);
-    assert.match(fault(Buffer.from('nothing of the kind')), /no certificate in PEM or DER/);
-    assert.match(fault(Buffer.from(pem.replace(/\n.{20}/, '\n'))), /damaged/);
+  it('is rejected with a reason if it has no valid certificate', () => {
+    assert.match(fault(Buffer.from('')), messagePattern(httpMessages.caEmpty));
+    assert.match(fault(Buffer.from(key)), messagePattern(httpMessages.caIsPrivateKey));
+    assert.match(fault(Buffer.from('nothing of the kind')), messagePattern(httpMessages.caHasNoCertificate));
+    assert.match(fault(Buffer.from(pem.replace(messagePattern(httpMessages.caCorrupt), '\n'))), /damaged/);
   });
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { CallDeadlines } from '../../../src/http/callDeadlines.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 
-describe('the deadline of a call', () => {
-  it('ends it in time, and leaves no timer behind', async () => {
+describe('a request deadline', () => {
+  it('expires on time and leaves no timer behind', async () => {
     const clock = new FakeClock();
     const deadlines = new CallDeadlines(clock);
     const [first, second] = [deadlines.start(1_000), deadlines.start(5_000)];
@@ -16,7 +16,7 @@ describe('the deadline of a call', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('does not count the time in which this process stood still', async () => {
+  it('excludes event loop stalls', async () => {
     const clock = new FakeClock();
     const deadline = new CallDeadlines(clock).start(1_000);
     await clock.advance(400);
@@ -27,7 +27,7 @@ describe('the deadline of a call', () => {
     assert.equal(deadline.signal.aborted, true);
   });
 
-  it('leaves time to read what came during a standstill, however long that was', async () => {
+  it('leaves time to read a response after a stall of any length', async () => {
     const clock = new FakeClock();
     const deadline = new CallDeadlines(clock).start(1_000);
     await clock.advance(990);
@@ -39,7 +39,7 @@ describe('the deadline of a call', () => {
   });
 
   for (const stillMs of [60, 200, 900])
-    it(`ends it after twice the time also where the process stands still for ${stillMs} ms over and over`, async () => {
+    it(`expires after twice its limit with repeated stalls of ${stillMs}ms`, async () => {
       const clock = new FakeClock();
       const deadline = new CallDeadlines(clock).start(5_000);
       const startedMs = clock.monotonicMs();

@@ -4,10 +4,10 @@ import tls from 'node:tls';
 import { createClientContext } from '../../../src/http/clientContext.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 
-describe('connections to servers', () => {
-  // What servers insist on: OpenSSL 3.5 and older ones, and what administrators choose.
+describe('the TLS client context', () => {
+  // The defaults of OpenSSL 3.5 and earlier, and common administrator choices.
   for (const ecdhCurve of ['auto', 'X25519MLKEM768', 'X25519', 'prime256v1', 'secp384r1', 'secp521r1'])
-    it(`are made with a server whose key exchange is ${ecdhCurve}`, async () => {
+    it(`connects to a server whose key exchange is ${ecdhCurve}`, async () => {
       const { key, cert } = await createNodeCertificate(await createAuthority('one'), 'pve1', ['127.0.0.1']);
       const server = tls.createServer({ key, cert, ecdhCurve }, (socket) => socket.end('here'));
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -3,9 +3,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 
-describe('a connection that the server closes because nothing came for too long', () => {
+describe('a connection that the server closes after its idle timeout', () => {
   for (const method of ['GET', 'POST'] as const)
-    it(`${method === 'GET' ? 'costs a GET nothing' : 'is told of a POST, which is never sent twice'}`, async () => {
+    it(method === 'GET' ? 'retries a GET' : 'fails a POST without resending it', async () => {
       let asked = 0;
       const server = createServer((request, response) => {
         asked += 1;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 
-/** How many connections three calls take that are answered with these headers, by a server that closes none. */
+/** Counts the connections that three requests use, against a server that sends these headers and never closes. */
 async function connectionsFor(headers: readonly string[], passesCloseOn: boolean): Promise<number> {
   let opened = 0;
   const server = createServer((socket) => {
@@ -29,18 +29,18 @@ async function connectionsFor(headers: readonly string[], passesCloseOn: boolean
   return opened;
 }
 
-describe('a server that passes on the "close" of one behind it', () => {
+describe('a forwarded "Connection: close" header', () => {
   const both = ['Connection: close', 'Connection: Keep-Alive'];
 
-  it('keeps its connection, and so do we', async () => {
+  it('is ignored if the server also sends keep-alive', async () => {
     assert.equal(await connectionsFor(both, true), 1);
   });
 
-  it('is believed when it says nothing but "close"', async () => {
+  it('is obeyed if it is the only connection header', async () => {
     assert.equal(await connectionsFor(['Connection: close'], true), 3);
   });
 
-  it('has to be known as one', async () => {
+  it('is obeyed unless the option is set', async () => {
     assert.equal(await connectionsFor(both, false), 3);
   });
 });

@@ -6,13 +6,14 @@ import { mock } from 'node:test';
 import { WebSocketServer } from 'ws';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 import type { HttpFailure } from '../../../src/http/httpFailure.ts';
+import { httpMessages } from '../../../src/http/httpMessages.ts';
 import { isReachedDirectly, type ProxyVariables } from '../../../src/http/proxyChoice.ts';
 import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
 import { openWebSocket } from '../../../src/http/webSocket.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import { TunnelProxy } from '../../support/tunnelProxy.ts';
 
-/** Answers the look-ups of names in turn, and with the last answer from then on; `null`: not known. No name server is asked. */
+/** Mocks DNS lookups with these results in turn, repeating the last one. `null` makes a lookup fail. */
 function namesAre(...answers: readonly (string | null)[]): void {
   let asked = 0;
   mock.method(
@@ -27,10 +28,10 @@ function namesAre(...answers: readonly (string | null)[]): void {
   );
 }
 
-describe('whether a server is reached without the proxy', () => {
+describe('bypassing the proxy', () => {
   afterEach(() => mock.restoreAll());
 
-  it('is so for private addresses, also behind a name', async () => {
+  it('applies to private addresses, including resolved names', async () => {
     for (const host of ['127.0.0.1', '10.1.2.3', '172.31.0.1', '192.168.1.5', '100.64.0.9', '::1', 'fd00::5'])
       assert.equal(await isReachedDirectly(host, 8006, {}), true, host);
     for (const host of ['172.32.0.1', '203.0.113.7', '2001:db8::5'])
@@ -114,7 +115,7 @@ describe('a server behind a proxy', () => {
   };
   const answer = JSON.stringify([key, null]);
 
-  it('is reached through a tunnel, and each of the two sees its own credential only', async () => {
+  it('is reached through a tunnel, and neither side sees the credential of the other', async () => {
     namesAre(null);
     assert.equal(await ask({ HTTPS_PROXY: `http://mira:p%40ss@${place}` }), answer);
     assert.deepEqual(proxy.asked, [
@@ -123,7 +124,7 @@ describe('a server behind a proxy', () => {
     assert.ok(proxy.passed.length > 0 && !proxy.passed.includes(key));
   });
 
-  it('has to prove its name all the same', async () => {
+  it('must still have a certificate for its name', async () => {
     namesAre(null);
     await assert.rejects(ask({ https_proxy: place }, `https://other.test:${port}`), { code: 'tlsUntrusted' });
   });
@@ -137,7 +138,7 @@ describe('a server behind a proxy', () => {
     assert.deepEqual(proxy.asked, []);
   });
 
-  it('is never asked in plain HTTP through it', async () => {
+  it('is never sent plain HTTP through the proxy', async () => {
     namesAre(null);
     await assert.rejects(ask({ HTTPS_PROXY: place }, `http://pve.test:${port}`), { code: 'hostNotFound' });
     assert.deepEqual(proxy.asked, []);
@@ -150,30 +151,33 @@ describe('a server behind a proxy', () => {
     assert.equal(proxy.asked.length, 1);
   });
 
-  it('fails with what the proxy said when no way leads there, without its password', async () => {
+  it("fails with the proxy's error but not its password if both routes fail", async () => {
     namesAre(null);
     const failureOf = (url: string) =>
       ask({ HTTPS_PROXY: url }).then(assert.fail, ({ code, message }: HttpFailure) => `${code}: ${message}`);
-    const expected = (said: string) =>
-      `unreachable: the proxy ${said}, and the direct way failed (ENOTFOUND)`;
-    for (const [refusal, said] of [
-      ['HTTP/1.1 407 Who\r\n\r\n', 'wants a user and password that it knows (407)'],
-      ['HTTP/1.0 503 No\r\nvia: squid\r\n\r\n<html>', 'answered 503'],
-      ['HTTP/1.1 200 Cut off', 'gave no answer in HTTP'],
-      ['x'.repeat(100_000), 'gave no answer in HTTP'],
+    const expected = (proxyError: string) =>
+      `unreachable: ${httpMessages.proxyAndDirectFailed({ proxyError, code: 'ENOTFOUND' })}`;
+    for (const [refusal, proxyError] of [
+      ['HTTP/1.1 407 Who\r\n\r\n', httpMessages.proxyRequiresLogin({ proxy: place })],
+      [
+        'HTTP/1.0 503 No\r\nvia: squid\r\n\r\n<html>',
+        httpMessages.proxyRejected({ proxy: place, status: 503 }),
+      ],
+      ['HTTP/1.1 200 Cut off', httpMessages.proxyInvalidResponse({ proxy: place })],
+      ['x'.repeat(100_000), httpMessages.proxyInvalidResponse({ proxy: place })],
     ] as const) {
       proxy.refusal = refusal;
-      assert.equal(await failureOf(`http://mira:secret@${place}`), expected(`${place} ${said}`));
+      assert.equal(await failureOf(`http://mira:secret@${place}`), expected(proxyError));
     }
-    assert.equal(
-      await failureOf(`socks5://mira:secret@${place}`),
-      expected('is not of the form http://host:port'),
-    );
+    assert.equal(await failureOf(`socks5://mira:secret@${place}`), expected(httpMessages.proxyInvalidUrl()));
     await proxy.stop();
-    assert.equal(await failureOf(place), expected(`${place} failed (ECONNREFUSED)`));
+    assert.equal(
+      await failureOf(place),
+      expected(httpMessages.proxyUnreachable({ proxy: place, code: 'ECONNREFUSED' })),
+    );
   });
 
-  it('carries a console, by the variables of this process', async () => {
+  it("is reached by WebSocket through the proxy from the process's environment", async () => {
     namesAre(null);
     const { env } = process;
     process.env = { HTTPS_PROXY: place };

@@ -1,10 +1,11 @@
 import { rejects } from 'node:assert/strict';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
+import { httpMessages } from '../../../src/http/httpMessages.ts';
 
-describe('a call to a server that says nothing', () => {
+describe('a request to an unresponsive server', () => {
   for (const scheme of ['http', 'https'])
-    it(`ends at its deadline, also one after which an idle connection is closed (${scheme})`, async () => {
+    it(`times out at its deadline, even one beyond the idle timeout (${scheme})`, async () => {
       const sockets: Socket[] = [];
       const server = createServer((socket) => void sockets.push(socket.on('error', () => undefined)));
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -17,7 +18,7 @@ describe('a call to a server that says nothing', () => {
       });
       try {
         const reply = connection.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 60 });
-        await rejects(reply, { code: 'timeout', message: 'no answer within 60 ms' });
+        await rejects(reply, { code: 'timeout', message: httpMessages.timedOut({ duration: '60ms' }) });
       } finally {
         connection.dispose();
         server.close();

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 
-/** A process reads the authorities of its system once. */
+/** Runs in a child process, because a process loads the system CAs only once. */
 const asking = `
   const { HttpConnection } = await import('${new URL('../../../src/http/httpConnection.ts', import.meta.url)}');
   const http = new HttpConnection({ origin: process.argv[1], trust: { mode: 'verified' }, maxSockets: 1, maxBodyBytes: 100 });
@@ -16,8 +16,8 @@ const asking = `
   process.stdout.write(await reply.then(({ body }) => body, ({ code }) => code));
   http.dispose();`;
 
-describe('the authority of a company', () => {
-  it('is trusted when the system trusts it, and only then', async () => {
+describe('a corporate CA', () => {
+  it('is trusted only if the system trusts it', async () => {
     const [company, other] = await Promise.all([createAuthority('company'), createAuthority('other')]);
     const server = https.createServer(
       await createNodeCertificate(company, 'pve1', []),

@@ -21,8 +21,8 @@ const readResources = (rows: readonly unknown[], before?: PveResources): PveReso
   return list.parsed;
 };
 
-describe('a list of Proxmox', () => {
-  it('keeps the rows as they were sent beside those that were understood, and counts what was not', () => {
+describe('a Proxmox list response', () => {
+  it('keeps the raw rows beside the parsed ones and counts invalid rows', () => {
     const rows = [guest(100, { 'cgroup-mode': 2 }), null, { type: 'qemu', vmid: 'x' }, 7];
     const list = readPveList('resources', rows);
     assert.deepEqual(list?.rows, [rows[0], rows[2]]);
@@ -31,16 +31,16 @@ describe('a list of Proxmox', () => {
     assert.deepEqual([guests.rows.map(({ vmid }) => vmid), guests.dropped, untyped], [[100], 1, 2]);
   });
 
-  it('is none when it has another form, and an object where one is expected is a list of one', () => {
+  it('is rejected in the wrong format, and a single object becomes a list of one', () => {
     assert.equal(readPveList('status', { name: 'pve1' }), null);
     assert.equal(readPveList('version', []), null);
     assert.equal(readPveList('version', { version: '9.1.4' })?.parsed.rows[0]?.version, '9.1.4');
   });
 
-  it('tells what changed since the answer before by the identity of its rows, whatever their order', () => {
+  it('reuses unchanged row objects regardless of their order', () => {
     const first = readResources([guest(100), guest(101), guest(102), node]);
     const [a, b, c] = first.guests.rows;
-    // Only figures that nobody uses changed.
+    // Only unused fields changed.
     const same = readResources([guest(100, { uptime: 105 }), guest(101), guest(102), node], first);
     assert.equal(same.guests, first.guests);
     assert.equal(same.nodes, first.nodes);
@@ -53,7 +53,7 @@ describe('a list of Proxmox', () => {
     assert.equal(next.guests.rows[2], c);
   });
 
-  it('says nothing new of guests whose load stays within two steps of what was said last', () => {
+  it("reuses a guest's row while its load stays within two steps", () => {
     const load = (cpu: number, mem: number) => [guest(100, { cpu, mem, maxmem: 1000 }), node];
     const first = readResources(load(0.2512, 503));
     assert.deepEqual([first.guests.rows[0]?.cpu, first.guests.rows[0]?.mem], [0.25, 500]);
@@ -64,7 +64,7 @@ describe('a list of Proxmox', () => {
     assert.equal(readResources(load(0, 509), next).guests.rows[0]?.cpu, 0);
   });
 
-  it('keeps the order of before when rows come and go, and each of two with one key', () => {
+  it('keeps the previous order when rows are added or removed, and keeps duplicate keys', () => {
     const first = readResources([guest(100), guest(101), guest(102), node]);
     const next = readResources([guest(103), guest(102), guest(100), node], first);
     const numbersOf = ({ guests }: PveResources) => guests.rows.map(({ vmid }) => vmid);
@@ -75,7 +75,7 @@ describe('a list of Proxmox', () => {
     assert.deepEqual(twice.guests.rows[2]?.node, 'pve2');
   });
 
-  it('says what it would say without an answer before, after any number of them in any order', () => {
+  it('has the same content as a fresh parse after any sequence of responses', () => {
     let seed = 11;
     const upTo = (limit: number): number => {
       seed = (seed * 16_807) % 2_147_483_647;

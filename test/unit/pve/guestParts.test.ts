@@ -9,8 +9,8 @@ import {
   sizesByStorage,
 } from '../../../src/pve/guestParts.ts';
 
-describe('parts of a guest', () => {
-  it('reads disks, cards and fixed addresses of a machine', () => {
+describe('guest hardware parsing', () => {
+  it("reads a VM's disks, network devices and static addresses", () => {
     const parts = configuredParts('qemu', {
       digest: 'x',
       name: 'web',
@@ -56,7 +56,7 @@ describe('parts of a guest', () => {
     assert.equal(parts?.hostName, null);
   });
 
-  it('reads those of a container under the names inside it', () => {
+  it("reads a container's disks and uses its internal interface names", () => {
     const parts = configuredParts('lxc', {
       digest: 'x',
       hostname: 'dns.example.net',
@@ -73,7 +73,7 @@ describe('parts of a guest', () => {
     assert.equal(parts?.hostName, 'dns.example.net');
   });
 
-  it('says that the disks are not known when the size of one cannot be read', () => {
+  it('reports the disks as unknown if one has no readable size', () => {
     assert.equal(configuredParts('qemu', { digest: 'x', scsi0: 'ceph:vm-1-disk-0' })?.disks, null);
     const config = {
       scsi0: 'ceph:vm-1-disk-0,size=8G',
@@ -93,7 +93,7 @@ describe('parts of a guest', () => {
     assert.equal(configuredParts('qemu', { scsi0: 'ceph:vm-1-disk-0,size=1G' }), null);
   });
 
-  it('knows the VLAN of an interface of a node by its option, else by its name', () => {
+  it("reads a node interface's VLAN from its option or its name", () => {
     const rows = [
       { iface: 'ceph', type: 'vlan', 'vlan-id': '40' },
       { iface: 'eno1.5000', type: 'vlan' },
@@ -108,7 +108,7 @@ describe('parts of a guest', () => {
     );
   });
 
-  it('reads what cloud-init is given, the keys decoded and never the password', () => {
+  it('reads cloud-init settings with decoded keys and without the password', () => {
     const config = {
       digest: 'x',
       ciuser: 'ops',
@@ -121,7 +121,7 @@ describe('parts of a guest', () => {
     assert.equal(configuredParts('qemu', { digest: 'x', cipassword: 'hunter2' })?.cloudInit, null);
   });
 
-  it('knows the format of a disk by its option, else by the name of its file', () => {
+  it("reads a disk's format from its option or its file name", () => {
     const config = {
       digest: 'x',
       scsi0: 'nas:1/vm-1-disk-0.qcow2,size=1G',
@@ -133,7 +133,7 @@ describe('parts of a guest', () => {
     );
   });
 
-  it('reads sizes as Proxmox means them', () => {
+  it('parses Proxmox sizes', () => {
     assert.deepEqual(['528K', '1.5G', '4096', '4 GB', ''].map(parseSize), [
       540_672,
       1_610_612_736,
@@ -143,7 +143,7 @@ describe('parts of a guest', () => {
     ]);
   });
 
-  it('takes from agents and containers what other machines can reach', () => {
+  it('keeps only routable addresses from agents and containers', () => {
     const agent = {
       result: [
         { name: 'lo', 'ip-addresses': [{ 'ip-address': '127.0.0.1', prefix: 8 }] },

@@ -4,8 +4,8 @@ import { configuredTies } from '../../../src/pve/guestTies.ts';
 const tiesOf = (kind: 'qemu' | 'lxc', config: object) => configuredTies(kind, { digest: '5ab3', ...config });
 const storage = (name: string, use: string, markedShared = false) => ({ name, use, markedShared });
 
-describe("what a guest's configuration ties it to", () => {
-  it('are the storages of all its volumes, the weightiest use of each', () => {
+describe("a guest's local resources", () => {
+  it('include the storage of every volume, with its most restrictive use', () => {
     const ties = tiesOf('qemu', {
       name: 'db',
       boot: 'order=scsi0;ide2',
@@ -34,7 +34,7 @@ describe("what a guest's configuration ties it to", () => {
     });
   });
 
-  it('are a saved memory, a hook script and files of cloud-init as well', () => {
+  it('include saved VM state, hook scripts and cloud-init snippets', () => {
     const ties = tiesOf('qemu', {
       vmstate: 'local-lvm:vm-101-state-suspend-2026-01-01',
       hookscript: 'snips:snippets/hook.pl',
@@ -47,12 +47,12 @@ describe("what a guest's configuration ties it to", () => {
     ]);
   });
 
-  it('are no files of a field that somebody emptied', () => {
+  it('exclude cleared snippet fields', () => {
     for (const cicustom of [' ', '', 'user=', 'user= ,vendor='])
       assert.deepEqual(tiesOf('qemu', { cicustom })?.storages, [], JSON.stringify(cicustom));
   });
 
-  it('are the template of a linked clone, and the snapshot that it stands on', () => {
+  it('include the linked clone and snapshot flags', () => {
     for (const scsi0 of [
       'local-lvm:base-900-disk-0/vm-105-disk-0,size=8G',
       'local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2,size=8G',
@@ -63,7 +63,7 @@ describe("what a guest's configuration ties it to", () => {
     assert.equal(tiesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
   });
 
-  it('are no drives without a medium', () => {
+  it('exclude empty drives', () => {
     assert.deepEqual(tiesOf('qemu', { ide2: 'none,media=cdrom', ide3: 'cdrom,media=cdrom' }), {
       storages: [],
       hostDevices: [],
@@ -73,7 +73,7 @@ describe("what a guest's configuration ties it to", () => {
     });
   });
 
-  it('are devices passed through, with the mapping that other nodes may have', () => {
+  it('include passed-through devices with their mappings', () => {
     const ties = tiesOf('qemu', {
       hostpci0: '0000:01:00.0,pcie=1',
       hostpci1: 'mapping=gpu,pcie=1',
@@ -98,7 +98,7 @@ describe("what a guest's configuration ties it to", () => {
     assert.deepEqual(ties.hostPaths, ['/dev/disk/by-id/ata-WDC']);
   });
 
-  it("are a container's mount points, devices and raw mounts of the node", () => {
+  it("include a container's bind mounts, devices and raw mount entries", () => {
     const ties = tiesOf('lxc', {
       hostname: 'files',
       rootfs: 'local-zfs:subvol-201-disk-0,size=8G',
@@ -127,7 +127,7 @@ describe("what a guest's configuration ties it to", () => {
     });
   });
 
-  it('are marked shared only where every volume of the storage is', () => {
+  it('mark a storage as shared only if all of its volumes are', () => {
     const ties = tiesOf('qemu', {
       scsi0: 'san:vm-1-disk-0,shared=1',
       scsi1: 'lun:vm-1-disk-1,shared=1',
@@ -136,33 +136,33 @@ describe("what a guest's configuration ties it to", () => {
     assert.deepEqual(ties?.storages, [storage('lun', 'disk', false), storage('san', 'disk', true)]);
   });
 
-  it('are the same whatever the order of the answer', () => {
+  it('do not depend on the order of the response', () => {
     const config = { scsi0: 'b:vm-1-disk-0', scsi1: 'a:vm-1-disk-1', usb1: 'host=1-2', usb0: 'host=1-1' };
     const turned = Object.fromEntries(Object.entries(config).reverse());
     assert.deepEqual(tiesOf('qemu', config), tiesOf('qemu', turned));
   });
 
   for (const [what, config] of [
-    ['no object', null],
+    ['null', null],
     ['a list', []],
-    ['a piece of one', { scsi0: 'a:vm-101-disk-0' }],
-    ['a text', 'scsi0: a:1'],
-    ['a disk that is no text', { digest: '', scsi0: { volume: 'a:1' } }],
+    ['a partial configuration', { scsi0: 'a:vm-101-disk-0' }],
+    ['a string', 'scsi0: a:1'],
+    ['a disk that is not a string', { digest: '', scsi0: { volume: 'a:1' } }],
     ['a disk without a storage', { digest: '', scsi0: 'vm-101-disk-0,size=8G' }],
     ['a disk without a volume', { digest: '', scsi0: 'size=8G' }],
-    ['a device of no kind', { digest: '', hostpci0: 'pcie=1' }],
-    ['a hook script of no storage', { digest: '', hookscript: 'hook.pl' }],
+    ['a device without an address', { digest: '', hostpci0: 'pcie=1' }],
+    ['a hook script without a storage', { digest: '', hookscript: 'hook.pl' }],
   ] as const) {
-    it(`are unknown for ${what}, never none`, () => {
+    it(`are unknown for ${what}`, () => {
       assert.equal(configuredTies('qemu', config), null);
     });
   }
 
-  it('are unknown for a container without a root', () => {
+  it('are unknown for a container without a rootfs', () => {
     assert.equal(tiesOf('lxc', { hostname: 'dns' }), null);
   });
 
-  it('are unknown for raw lines of another form', () => {
+  it('are unknown for malformed raw LXC options', () => {
     assert.equal(tiesOf('lxc', { rootfs: 'a:1', lxc: 'lxc.mount.entry = /srv srv none bind' }), null);
   });
 });

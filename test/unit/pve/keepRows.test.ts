@@ -13,7 +13,7 @@ function noticesEveryField<Row extends object>(
   for (const name of Object.keys(known)) assert.notEqual(keep({ ...known, [name]: 7 }, known), known, name);
 }
 
-describe('a row of the answer before is kept until any of its fields changes', () => {
+describe('a previous row is reused until any field changes', () => {
   it('in the list of guests', () =>
     noticesEveryField(pveGuestRow({ type: 'qemu', vmid: 100 }), keepGuestRow));
 

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { httpMessages } from '../../../src/http/httpMessages.ts';
 import { PveClient } from '../../../src/pve/pveClient.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 
-describe('a call to Proxmox that fails', () => {
+describe('a failed Proxmox call', () => {
   let server: http.Server;
   let client: PveClient;
   let reply: { readonly status: number; readonly body: object } | null = null;
@@ -33,12 +34,12 @@ describe('a call to Proxmox that fails', () => {
     server.closeAllConnections();
   });
 
-  it('reads a reason with a million blanks once', async () => {
+  it('handles a message with a million spaces in linear time', async () => {
     reply = { status: 500, body: { message: `got${' '.repeat(900_000)}timeout` } };
     await assert.rejects(client.get('/cluster/status'), { message: 'got timeout' });
   });
 
-  it('tells the reason on one line, however many Proxmox took', async () => {
+  it('reports a multiline message on one line', async () => {
     reply = {
       status: 400,
       body: {
@@ -54,8 +55,11 @@ describe('a call to Proxmox that fails', () => {
     });
   });
 
-  it('takes as long as this call may, whatever others have', async () => {
+  it('uses its own timeout instead of the default', async () => {
     reply = null;
-    await assert.rejects(client.get('/cluster/resources', 50), { code: 'timeout', message: /within 50 ms/ });
+    await assert.rejects(client.get('/cluster/resources', 50), {
+      code: 'timeout',
+      message: httpMessages.timedOut({ duration: '50ms' }),
+    });
   });
 });

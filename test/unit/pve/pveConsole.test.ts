@@ -3,9 +3,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { meaningOf } from '../../../src/aggregator/collect/failureMeaning.ts';
 import { joinConsole, readOffer } from '../../../src/pve/pveConsole.ts';
+import { pveMessages } from '../../../src/pve/pveMessages.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
-describe('a console whose ticket is refused', () => {
-  it('says nothing of the credential that it was offered to', async () => {
+describe('a rejected console ticket', () => {
+  it('is not treated as a rejected API credential', async () => {
     const server = createServer();
     server.on('upgrade', (_request, socket) => socket.end('HTTP/1.1 401 No ticket\r\n\r\n'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -18,7 +20,7 @@ describe('a console whose ticket is refused', () => {
       endpoint: 'pve1',
     }).catch((error: unknown) => error);
     server.close();
-    assert.match(String(failure), /ticket of the console was refused/);
+    assert.match(String(failure), messagePattern(pveMessages.consoleTicketRejected));
     assert.equal(meaningOf(failure, path), 'works');
   });
 });

@@ -14,13 +14,13 @@ const pick = (rows: readonly Row[]): Row[] =>
     Object.fromEntries(wanted.map((name) => [name, Object.hasOwn(row, name) ? row[name] : undefined])),
   );
 
-/** An answer as it comes: parted anywhere, also within a letter. */
+/** Splits a body into chunks at a random position, which can be inside a character. */
 function parted(body: Buffer, random: Random): Buffer[] {
   const at = random.between(0, body.length);
   return random.pick([[body], [body.subarray(0, at), body.subarray(at)]]);
 }
 
-/** The rows that it reads, by their names; `null` where it leaves the answer to the parser. */
+/** Returns the scanned rows, or `null` if the scanner falls back to `JSON.parse`. */
 function scan(scanner: RowScanner, chunks: readonly Buffer[]): Row[] | null {
   const rows: Row[] = [];
   const isRead = scanner.read(chunks, (values) =>
@@ -34,7 +34,7 @@ const bodyOf = (rows: unknown): Buffer => Buffer.from(JSON.stringify({ data: row
 function randomNumber(random: Random): number {
   const sizes = [1, 10, 1e6, 1e15, 1e19, 1e-7, 1e300];
   const value = (random.next() - 0.3) * random.pick(sizes);
-  // Proxmox gives 15 digits, others as many as there are.
+  // Proxmox sends 15 digits, while other servers send full precision.
   return random.pick([Math.trunc(value), Number(value.toPrecision(15)), value, 0]);
 }
 
@@ -51,8 +51,8 @@ function randomRows(random: Random): Row[] {
   );
 }
 
-describe('a scanner of rows', () => {
-  it('gives what parsing the whole answer gives, whatever the order of its fields', () => {
+describe('RowScanner', () => {
+  it('returns the same values as JSON.parse for any field order', () => {
     const random = createRandom(7);
     const scanner = new RowScanner(wanted);
     for (let round = 0; round < 3_000; round += 1) {
@@ -62,7 +62,7 @@ describe('a scanner of rows', () => {
     }
   });
 
-  it('never takes an answer that the parser refuses, nor reads a damaged one as another', () => {
+  it('never accepts invalid JSON or misreads a corrupted response', () => {
     const random = createRandom(11);
     const scanner = new RowScanner(wanted);
     for (let round = 0; round < 10_000; round += 1) {
@@ -85,7 +85,7 @@ describe('a scanner of rows', () => {
     }
   });
 
-  it('leaves every other form to the parser', () => {
+  it('falls back for every other format', () => {
     const scanner = new RowScanner(wanted);
     const others = [
       '',
@@ -108,7 +108,7 @@ describe('a scanner of rows', () => {
     assert.deepEqual(scan(scanner, [Buffer.from('{"data":[]}')]), []);
   });
 
-  it('knows every field that is made of the long lists', () => {
+  it('extracts every field that the long lists use', () => {
     const random = createRandom(3);
     const lists = {
       resources: [

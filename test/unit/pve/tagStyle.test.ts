@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { parseTagColors } from '../../../src/pve/tagStyle.ts';
 
-describe('colours of tags', () => {
-  it('are read from both forms of the option, without that of the text and without what is none', () => {
+describe('tag colors', () => {
+  it('are read from both option formats, ignoring text colors and invalid entries', () => {
     const map = 'prod:C62828:ffffff;odd:red;web:1e88e5';
     for (const style of [{ 'color-map': map }, `shape=full,color-map=${map}`])
       assert.deepEqual(Object.fromEntries(parseTagColors({ 'tag-style': style })), {
@@ -11,7 +11,7 @@ describe('colours of tags', () => {
       });
   });
 
-  it('are none where nobody chose any', () => {
+  it('are empty if none are configured', () => {
     for (const options of [null, {}, { 'tag-style': { shape: 'full' } }])
       assert.equal(parseTagColors(options).size, 0);
   });

@@ -16,12 +16,12 @@ describe('environment of a nested npm', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('lets it tell its errors although the outer one is silent', () => {
+  it('does not inherit the silent log level of the outer npm', () => {
     process.env.npm_config_loglevel = 'silent';
     assert.equal(cleanNpmEnv().npm_config_loglevel, undefined);
   });
 
-  it('names a folder of this checkout for downloads only when the usual one cannot be written', () => {
+  it('uses a cache in this checkout only if the default cache is not writable', () => {
     process.env.npm_config_cache = folder;
     assert.equal(cleanNpmEnv().npm_config_cache, folder);
     const file = path.join(folder, 'file');

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setUpPackages } from '../../../scripts/lib/debianPackages.mjs';
 
-/** Programs of a Debian machine that write down how they are called; `make` is there once apt-get installed it. */
+/** Uses fake Debian programs that log their calls. `make` appears once apt-get has installed it. */
 describe('setting up Debian packages', () => {
   const { PATH, PROXBOX_CHROMIUM } = process.env;
   const { getuid } = process;
@@ -39,7 +39,7 @@ describe('setting up Debian packages', () => {
     );
     process.env.PATH = folder;
     process.getuid = () => 0;
-    // Progress of an installation that is none would confuse whoever watches the tests.
+    // Hide the progress lines of the fake installation.
     process.stderr.write = () => true;
   });
 
@@ -52,7 +52,7 @@ describe('setting up Debian packages', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('installs what is missing and asks nothing when it is there', async () => {
+  it('installs a missing package only once', async () => {
     await setUpPackages(['make']);
     assert.match(calls().at(-1) ?? '', /^apt-get .* install --no-install-recommends make$/);
     const count = calls().length;
@@ -60,7 +60,7 @@ describe('setting up Debian packages', () => {
     assert.equal(calls().length, count);
   });
 
-  it('brings an interrupted installation to its end although its program lies there already', async () => {
+  it('completes an interrupted installation even if the program already exists', async () => {
     process.env.PROXBOX_CHROMIUM = path.join(folder, 'dpkg');
     putProgram(
       'dpkg-query',
@@ -73,19 +73,19 @@ describe('setting up Debian packages', () => {
     assert.match(install ?? '', /install --no-install-recommends chromium$/);
   });
 
-  it('waits while another program holds the package lists', async () => {
+  it('waits while another program holds the package lock', async () => {
     putProgram(
       'apt-get',
       `${logged('apt-get')}
 if [ ! -e "${folder}/tried" ]; then : > "${folder}/tried"; echo 'E: Could not get lock /var/lib/apt/lists/lock.' >&2; exit 100; fi
 : > "${folder}/make"; /bin/chmod +x "${folder}/make"`,
     );
-    await setUpPackages(['make'], { pauseMs: 1 });
+    await setUpPackages(['make'], { retryDelayMs: 1 });
     assert.equal(calls().filter((call) => call.endsWith(' update')).length, 2);
     assert.ok(existsSync(path.join(folder, 'make')));
   });
 
-  it('names a command that works on this machine when it may not install', async () => {
+  it('prints the right installation command if it has no root access', async () => {
     process.getuid = () => 1000;
     await assert.rejects(
       setUpPackages(['make']),
@@ -98,9 +98,9 @@ if [ ! -e "${folder}/tried" ]; then : > "${folder}/tried"; echo 'E: Could not ge
     );
   });
 
-  it('names the packages as the distribution does where there is no apt', async () => {
+  it("uses the distribution's package names on machines without apt", async () => {
     rmSync(path.join(folder, 'apt-get'));
-    await assert.rejects(setUpPackages(['make']), /^Error: Missing on this machine: make\. Install them/);
+    await assert.rejects(setUpPackages(['make']), /^Error: Missing packages: make\. Install them/);
     putProgram('dnf', 'true');
     await assert.rejects(setUpPackages(['g++', 'make']), /sudo dnf install gcc-c\+\+ make$/);
   });

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { hasLockedPackages } from '../../../scripts/lib/lockedPackages.mjs';
 
-describe('packages of the lock file', () => {
+describe('the packages of a lock file', () => {
   const machine = { os: 'linux', cpu: 'x64', libc: 'glibc' } as const;
   const tool = { version: '1.0.0' };
   const program = { version: '1.0.0', optional: true, os: ['linux'], cpu: ['x64'] };
@@ -14,15 +14,15 @@ describe('packages of the lock file', () => {
     keychain: { version: '1.0.0', optional: true },
   };
 
-  it('are there without those for other machines and those that could not be built', () => {
+  it('are complete without optional packages and those for other platforms', () => {
     assert.equal(hasLockedPackages(wanted, { tool, 'tool-linux-x64': program }, machine), true);
   });
 
-  it('are not there when npm wrote nothing down', () => {
+  it('are incomplete if npm recorded no installation', () => {
     assert.equal(hasLockedPackages(wanted, undefined, machine), false);
   });
 
-  it('are not there without the program for this machine, or in another version', () => {
+  it("are incomplete if this platform's binary is missing or a version differs", () => {
     assert.equal(hasLockedPackages(wanted, { tool }, machine), false);
     const older = { tool: { version: '0.9.0' }, 'tool-linux-x64': program };
     assert.equal(hasLockedPackages(wanted, older, machine), false);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findNode, findNodeHeaders } from '../../../scripts/lib/node.mjs';
 
-describe('the Node of a major version', () => {
+describe('finding Node by major version', () => {
   const { PATH, NVM_DIR } = process.env;
   let folder: string;
 
@@ -35,19 +35,19 @@ describe('the Node of a major version', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is the running one where that will do', () => {
+  it('prefers the running Node', () => {
     putNode('24.99.0', 'usr');
     assert.equal(findNode(24), process.execPath);
   });
 
-  it('is the one in the path, with its headers', () => {
+  it('finds Node and its headers on the PATH', () => {
     const installed = putNode('17.2.0', 'usr');
     putNode('17.9.0', 'nvm', 'versions', 'node', 'v17.9.0');
     assert.equal(findNode(17), installed);
     assert.equal(findNodeHeaders(17), path.join(folder, 'usr'));
   });
 
-  it('is the newest that nvm keeps beside another one', () => {
+  it('falls back to the newest matching version from nvm', () => {
     putNode('18.1.0', 'usr');
     putNode('17.9.0', 'nvm', 'versions', 'node', 'v17.9.0');
     const newest = putNode('17.10.0', 'nvm', 'versions', 'node', 'v17.10.0');
@@ -55,7 +55,7 @@ describe('the Node of a major version', () => {
     assert.equal(findNodeHeaders(17), path.join(folder, 'nvm', 'versions', 'node', 'v17.10.0'));
   });
 
-  it('is none where only others are', () => {
+  it('finds nothing if only other versions are installed', () => {
     putNode('18.1.0', 'usr');
     assert.equal(findNode(17), undefined);
     assert.equal(findNodeHeaders(17), undefined);

@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { cacheDir, withLock } from '../../../scripts/lib/base.mjs';
-import { findMarkedProcesses, markerName, nestedMarker } from '../../../scripts/lib/marked.mjs';
 import { readOwner, writeOwner } from '../../../scripts/lib/owner.mjs';
+import { findMarkedProcesses, markerName, nestedMarker } from '../../../scripts/lib/processMarker.mjs';
 
 describe('owner of a lock or data folder', () => {
   let folder: string;
@@ -18,19 +18,19 @@ describe('owner of a lock or data folder', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('is alive while its process is', () => {
+  it('is alive while its process is running', () => {
     writeOwner(file, 'marker');
     assert.deepEqual(readOwner(file), { pid: process.pid, marker: 'marker', isAlive: true });
   });
 
-  it('is gone when its process id belongs to a process that began at another time', () => {
+  it('is dead if its PID was reused by another process', () => {
     writeOwner(file, 'marker');
     const written: object = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify({ ...written, start: '1' }));
     assert.equal(readOwner(file)?.isAlive, false);
   });
 
-  it('leaves nothing running for the next holder of a lock when it was killed', async () => {
+  it('has its leftover processes killed by the next lock holder', async () => {
     const marker = nestedMarker();
     const left = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], {
       env: { ...process.env, [markerName]: marker },

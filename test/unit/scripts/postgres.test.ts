@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { unpackDebianPostgres } from '../../../scripts/lib/postgres.mjs';
 
-/** Programs of a Debian machine that know a server and a library that is missing; each package unpacks one file. */
+/** Uses fake Debian programs that offer a server and one missing library. Each package unpacks one file. */
 describe('PostgreSQL from Debian packages', () => {
   const { PATH } = process.env;
   const { write } = process.stderr;
@@ -46,7 +46,7 @@ esac`,
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is unpacked with the libraries that are missing, and runs wherever its folder is copied to', async () => {
+  it('is unpacked with its missing libraries and runs from any location', async () => {
     const dir = path.join(folder, 'part');
     mkdirSync(dir);
     await unpackDebianPostgres(dir);
@@ -57,10 +57,10 @@ esac`,
     const copy = path.join(folder, 'a copy');
     cpSync(dir, copy, { recursive: true });
     rmSync(dir, { recursive: true });
-    const said = execFileSync(path.join(copy, 'bin', 'initdb'), ['-D', 'x y'], {
+    const output = execFileSync(path.join(copy, 'bin', 'initdb'), ['-D', 'x y'], {
       encoding: 'utf8',
       env: { PATH },
     });
-    assert.equal(said, `${copy}/bin/../usr/lib/x86_64-linux-gnu -D x y\n`);
+    assert.equal(output, `${copy}/bin/../usr/lib/x86_64-linux-gnu -D x y\n`);
   });
 });

@@ -1,14 +1,23 @@
 import assert from 'node:assert/strict';
+import { dayText } from '../../../src/base/clockText.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
 import type { Banner, TableModel } from '../../../src/contract/panels.ts';
 import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
+import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../../src/domain/states/haResourceStateMessages.ts';
+import { resourceWordState } from '../../../src/domain/states/haResourceStates.ts';
+import { haStackStateMessages } from '../../../src/domain/states/haStackStateMessages.ts';
+import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
+import { guestTaskMessages } from '../../../src/ui/guest/guestTaskMessages.ts';
 import { ListedTable } from '../../../src/ui/table/listedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
 import { eventTable, type TimelineFacts } from '../../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
+import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
 import {
   blindSpans,
   lanePieces,
@@ -19,7 +28,8 @@ import {
 import { rangeMs, type TimelineChoice } from '../../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
-import { axisMarks } from '../../../src/ui/timeline/timeText.ts';
+import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
+import { axisMarks, momentText } from '../../../src/ui/timeline/timeText.ts';
 import {
   buildEvent,
   buildEvents,
@@ -28,6 +38,7 @@ import {
   buildLostNode,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { guestMove, haMove, type ModelBench, only, openModel } from './support.ts';
 
 const minute = 60_000;
@@ -47,7 +58,7 @@ interface Shown {
   readonly banners: readonly Banner[];
 }
 
-/** The parts of the page that these tests look at. */
+/** Extracts the parts of the page that these tests check. */
 function shownOf(facts: TimelineFacts): Shown {
   const events = new ListedTable(() => eventTable(facts));
   const { blocks, choices = [], banners } = timelineContent(facts, events);
@@ -60,7 +71,7 @@ function shownOf(facts: TimelineFacts): Shown {
   };
 }
 
-/** What a page shows once its events are read. */
+/** Returns the page after its events have been loaded. */
 async function pageOf(bench: ModelBench, chosen: TimelineChoice = choice): Promise<Shown> {
   const { model } = bench;
   const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
@@ -78,6 +89,15 @@ const brief = (segments: readonly StripSegment[]): string[] =>
   segments.map(
     ({ label, fromMs, toMs }) => `${label} ${(builtAtMs - fromMs) / minute}-${(builtAtMs - toMs) / minute}`,
   );
+const online = recordedStateMessages.online();
+const offline = recordedStateMessages.offline();
+const unknown = recordedStateMessages.unknown();
+const armed = haStackStateMessages.armed();
+const quorumLabel = timelinePageMessages.quorum();
+const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
+const runningOn = (node: string): string => onNode(guestStateMessages.running(), node);
+const downWith = (node: string): string => recordedStateMessages.downWithNode({ node });
+const timestamp = /.*\d\d:\d\d:\d\d/;
 
 describe('a guest that was destroyed', () => {
   const ofGuest = (vmid: number, minutes: number, over: Partial<FleetEvent>): FleetEvent =>
@@ -86,7 +106,7 @@ describe('a guest that was destroyed', () => {
       ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...over },
     });
 
-  it('keeps its name in rows and strips, also where another guest has its VMID now', async () => {
+  it('keeps its name in rows and strips, even if its VMID has been reused', async () => {
     const task = { kind: 'task', subject: 'task:x', from: null, to: 'ok', detail: 'qmdestroy' } as const;
     const { table, strips } = await pageOf(
       benchWith([
@@ -104,23 +124,26 @@ describe('a guest that was destroyed', () => {
   });
 });
 
-describe('the timeline of a cluster that is gone', () => {
-  it('does not say that nothing happened', async () => {
-    assert.equal((await pageOf(benchWith([]))).table.empty, 'No events in this period.');
+describe('the timeline of a cluster that is not connected', () => {
+  it('does not claim that there were no events', async () => {
+    assert.equal((await pageOf(benchWith([]))).table.empty, timelinePageMessages.noEvents());
     const { table } = await pageOf(benchWith([]), { ...choice, cluster: 'cluster:removed.prod' });
-    assert.match(table.empty, /^Nothing was read/);
+    assert.equal(table.empty, timelinePageMessages.noCluster());
   });
 });
 
-describe('words of events', () => {
+describe('event descriptions', () => {
   const word = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
 
-  it('name both states in the words of the live screens', () => {
-    assert.equal(word({}), 'online → lost');
-    assert.equal(word({ kind: 'fencing', from: 'offline', to: 'fence' }), 'lost → being fenced');
+  it('name the previous and the new state', () => {
+    assert.equal(word({}), `${online} → ${offline}`);
+    assert.equal(
+      word({ kind: 'fencing', from: 'offline', to: 'fence' }),
+      `${offline} → ${recordedStateMessages.fencing()}`,
+    );
     assert.equal(
       word({ kind: 'quorum', subject: 'quorum', from: 'quorate', to: 'notQuorate' }),
-      'quorate → no quorum',
+      `${recordedStateMessages.quorate()} → ${recordedStateMessages.noQuorum()}`,
     );
     assert.equal(
       word({
@@ -131,7 +154,7 @@ describe('words of events', () => {
         to: 'started',
         node: 'pve1',
       }),
-      'waiting for fence on pve3 → started on pve1',
+      `${onNode(haResourceStateMessages.awaitingFencing(), 'pve3')} → ${onNode(haResourceStateMessages.started(), 'pve1')}`,
     );
     assert.equal(
       word({
@@ -142,11 +165,11 @@ describe('words of events', () => {
         to: 'active',
         node: 'pve2',
       }),
-      'master pve1 → master pve2',
+      ['pve1', 'pve2'].map((node) => recordedStateMessages.master({ node })).join(' → '),
     );
     assert.equal(
       word({ kind: 'guest', subject: 'guest:104', from: null, to: 'stopped', node: 'pve1' }),
-      'new: stopped on pve1',
+      timelinePageMessages.newState({ state: onNode(guestStateMessages.stopped(), 'pve1') }),
     );
     assert.equal(
       word({
@@ -157,43 +180,64 @@ describe('words of events', () => {
         fromNode: 'pve1',
         node: null,
       }),
-      'started on pve1 → not in HA',
+      `${onNode(haResourceStateMessages.started(), 'pve1')} → ${recordedStateMessages.removedFromHa()}`,
     );
     assert.equal(
       word({ kind: 'arming', subject: 'arming', from: 'armed', to: 'disarmed' }),
-      'armed → disarmed',
+      `${armed} → ${haStackStateMessages.disarmed()}`,
     );
     assert.equal(
       word({ kind: 'service', subject: 'wanted:vm:101', from: 'started', to: 'disabled', node: null }),
-      'requested started → requested disabled',
+      ['started', 'disabled'].map((state) => recordedStateMessages.requested({ state })).join(' → '),
     );
     assert.equal(
       word({ kind: 'node', subject: 'lrm:pve3', from: 'active', to: 'restarting' }),
-      'LRM active → LRM restarting',
+      [haStackStateMessages.lrmActive(), haStackStateMessages.lrmRestartingShort()]
+        .map((state) => recordedStateMessages.lrm({ state }))
+        .join(' → '),
     );
   });
 
-  it('never word what we did not see as a state of the cluster', () => {
-    assert.equal(word({ kind: 'reading', subject: 'reading', from: 'read', to: 'lost' }), 'no answer');
-    assert.equal(word({ kind: 'reading', subject: 'reading', from: null, to: 'read' }), 'recording starts');
-    assert.equal(word({ from: 'online', to: 'unseen' }), 'online → not seen');
+  it('do not present missing data as a state of the cluster', () => {
+    assert.equal(
+      word({ kind: 'reading', subject: 'reading', from: 'read', to: 'lost' }),
+      recordedStateMessages.noResponse(),
+    );
+    assert.equal(
+      word({ kind: 'reading', subject: 'reading', from: null, to: 'read' }),
+      recordedStateMessages.recordingStarted(),
+    );
+    assert.equal(
+      word({ from: 'online', to: 'unseen' }),
+      `${online} → ${recordedStateMessages.unreachable()}`,
+    );
     assert.match(word({ from: 'online', to: 'xyz' }), /xyz/);
     assert.match(word({ kind: 'unknown', subject: 'weather', from: 'sun', to: 'rain' }), /rain/);
   });
 
-  it('tell tasks by what they did and how they ended', () => {
+  it("give a task's name and result", () => {
     const task = { kind: 'task', subject: 'task:UPID', from: null, vmid: 101, detail: 'qmigrate' } as const;
-    assert.equal(word({ ...task, to: 'OK', endMs: builtAtMs }), 'migrate: done');
-    assert.equal(word({ ...task, to: null }), 'migrate: running');
-    assert.equal(word({ ...task, to: null, endMs: builtAtMs }), 'migrate: outcome unknown');
-    assert.match(word({ ...task, to: 'no such node', endMs: builtAtMs }), /failed: no such node/);
+    const migrate = guestTaskMessages.migrate();
+    assert.equal(
+      word({ ...task, to: 'OK', endMs: builtAtMs }),
+      `${migrate}: ${runStateMessages.completed()}`,
+    );
+    assert.equal(word({ ...task, to: null }), `${migrate}: ${runStateMessages.running()}`);
+    assert.equal(
+      word({ ...task, to: null, endMs: builtAtMs }),
+      `${migrate}: ${runStateMessages.outcomeUnknown()}`,
+    );
+    assert.equal(
+      word({ ...task, to: 'no such node', endMs: builtAtMs }),
+      `${migrate}: ${guestTaskMessages.failed({ error: 'no such node' })}`,
+    );
     assert.equal(
       subjectText(buildEvent({ ...task, to: null }), () => 'db'),
       '101 db',
     );
   });
 
-  it('say when a change may have been long before it was seen', () => {
+  it('say when a change may have occurred long before it was detected', () => {
     const row = eventRow(buildEvent({ atMs: builtAtMs, afterMs: ago(10) }), {
       id: 'x',
       clusterName: 'prod',
@@ -205,7 +249,10 @@ describe('words of events', () => {
       isUnasked: false,
       partOf: null,
     });
-    assert.match(row.cells.details?.text ?? '', /not before .*\d\d:\d\d:\d\d/);
+    assert.match(
+      row.cells.details?.text ?? '',
+      messagePattern(timelinePageMessages.notBefore, { time: timestamp }),
+    );
   });
 });
 
@@ -224,11 +271,11 @@ describe('strips', () => {
       }),
     );
 
-  it('show what held before, between and after events', () => {
-    assert.deepEqual(segments([]), ['online 60-0']);
+  it('show the states before, between and after events', () => {
+    assert.deepEqual(segments([]), [`${online} 60-0`]);
     assert.deepEqual(
       segments([buildEvent({ atMs: ago(40) }), buildEvent({ atMs: ago(30), from: 'offline', to: 'online' })]),
-      ['online 60-40', 'lost 40-30', 'online 30-0'],
+      [`${online} 60-40`, `${offline} 40-30`, `${online} 30-0`],
     );
   });
 
@@ -238,26 +285,29 @@ describe('strips', () => {
         buildEvent({ atMs: ago(40), from: null, to: 'online' }),
         buildEvent({ atMs: ago(10), from: 'online', to: 'removed' }),
       ]),
-      ['online 40-10'],
+      [`${online} 40-10`],
     );
   });
 
-  it('are unknown where nothing was read, recorded or told, and where a change has no sharp time', () => {
-    assert.deepEqual(segments([], { current: null }), ['not reported 60-0']);
-    assert.deepEqual(segments([], { completeFromMs: ago(20) }), ['not recorded 60-20', 'online 20-0']);
+  it('are unknown where data is missing or the time of a change is uncertain', () => {
+    assert.deepEqual(segments([], { current: null }), [`${stateMessages.notReported()} 60-0`]);
+    assert.deepEqual(segments([], { completeFromMs: ago(20) }), [
+      `${recordedStateMessages.notRecorded()} 60-20`,
+      `${online} 20-0`,
+    ]);
     assert.deepEqual(segments([], { blind: [{ fromMs: ago(30), toMs: ago(20) }] }), [
-      'online 60-30',
-      'not known 30-20',
-      'online 20-0',
+      `${online} 60-30`,
+      `${unknown} 30-20`,
+      `${online} 20-0`,
     ]);
     assert.deepEqual(segments([buildEvent({ atMs: ago(20), afterMs: ago(30) })]), [
-      'online 60-30',
-      'changed, unknown when 30-20',
-      'lost 20-0',
+      `${online} 60-30`,
+      `${recordedStateMessages.changedAtUnknownTime()} 30-20`,
+      `${offline} 20-0`,
     ]);
   });
 
-  it('take the times without sight from the events about our reading', () => {
+  it('derive their gaps from the connection events', () => {
     const reading = (minutes: number, from: string | null, to: string): FleetEvent =>
       buildEvent({ kind: 'reading', subject: 'reading', atMs: ago(minutes), afterMs: null, from, to });
     const spans = (...events: FleetEvent[]): number[][] =>
@@ -273,7 +323,7 @@ describe('strips', () => {
     ]);
   });
 
-  it('can be heard', () => {
+  it('have a description for screen readers', () => {
     const list = segmentsOf({
       window,
       events: [buildEvent({ atMs: ago(40) }), buildEvent({ atMs: ago(30), from: 'offline', to: 'online' })],
@@ -281,14 +331,16 @@ describe('strips', () => {
       completeFromMs: 0,
       blind: [],
     });
-    assert.match(
+    const until = (state: string, minutes: number) =>
+      timelinePageMessages.stateUntil({ state, time: momentText(ago(minutes), builtAtMs) });
+    assert.equal(
       stripText('pve3', list, builtAtMs),
-      /^pve3: online until .*\d\d:\d\d:\d\d, lost until .*\d\d:\d\d:\d\d, then online$/,
+      `pve3: ${until(online, 40)}, ${until(offline, 30)}, ${timelinePageMessages.finalState({ state: online })}`,
     );
-    assert.equal(stripText('pve3', [], builtAtMs), 'pve3: not present in this period');
+    assert.equal(stripText('pve3', [], builtAtMs), timelinePageMessages.stripEmpty({ subject: 'pve3' }));
   });
 
-  it('have an axis with few round marks', () => {
+  it('have an axis with a few round ticks', () => {
     for (const range of Object.values(rangeMs)) {
       const marks = axisMarks(builtAtMs - range, builtAtMs);
       assert.ok(marks.length >= 3 && marks.length <= 9, `${range}: ${marks.length}`);
@@ -296,7 +348,7 @@ describe('strips', () => {
   });
 });
 
-describe('the axis over a change of the clocks', () => {
+describe('the axis across a daylight saving time change', () => {
   const before = process.env.TZ;
   afterEach(() => {
     if (before === undefined) delete process.env.TZ;
@@ -308,13 +360,15 @@ describe('the axis over a change of the clocks', () => {
     const marks = axisMarks(Date.UTC(2026, 2, 25, 12), Date.UTC(2026, 3, 1, 12));
     assert.deepEqual(
       marks.map(({ label }) => label),
-      ['26 Mar', '27 Mar', '28 Mar', '29 Mar', '30 Mar', '31 Mar', '1 Apr'],
+      ['03-26', '03-27', '03-28', '03-29', '03-30', '03-31', '04-01'].map((day) =>
+        dayText(Date.parse(`2026-${day}T12:00Z`)),
+      ),
     );
   });
 });
 
 describe('timeline page', () => {
-  it('has a strip for the cluster and each node, and for what had events', async () => {
+  it('has strips for the cluster, each node and each guest with events', async () => {
     const bench = benchWith([
       buildEvent({ atMs: ago(30) }),
       buildEvent({
@@ -330,17 +384,25 @@ describe('timeline page', () => {
     const page = await pageOf(bench);
     assert.deepEqual(
       page.strips.map(({ label }) => label),
-      ['quorum', 'HA manager', 'HA stack', 'pve1', 'pve2', 'pve3', '101 guest-101'],
+      [
+        quorumLabel,
+        timelinePageMessages.haManager(),
+        timelinePageMessages.haStack(),
+        'pve1',
+        'pve2',
+        'pve3',
+        '101 guest-101',
+      ],
     );
     assert.deepEqual(brief(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
-      'online 60-30',
-      'lost 30-0',
+      `${online} 60-30`,
+      `${offline} 30-0`,
     ]);
     assert.equal(page.table.rows.length, 2);
     assert.deepEqual(
       page.guests.map(({ value, label }) => [value, label]),
       [
-        ['', 'All guests'],
+        ['', timelinePageMessages.allGuests()],
         ['101', '101 db-01'],
       ],
     );
@@ -348,7 +410,7 @@ describe('timeline page', () => {
     assert.deepEqual(page.table.rows[1]?.open, { kind: 'open', id: 'guest:demo.prod/101' });
   });
 
-  it('knows nothing of guests on a node that an older server calls lost, nor of any without quorum', async () => {
+  it('shows guests as unknown while their node is offline or the cluster has no quorum', async () => {
     const quorum = { kind: 'quorum', subject: 'quorum', node: null, fromNode: null } as const;
     const bench = benchWith([
       buildEvent({
@@ -365,24 +427,28 @@ describe('timeline page', () => {
       buildEvent({ ...quorum, atMs: ago(10), from: 'notQuorate', to: 'quorate' }),
     ]);
     const page = await pageOf(bench);
-    const of = (wanted: string): string[] =>
-      brief(page.strips.find(({ label }) => label === wanted)?.segments ?? []);
+    const of = (title: string): string[] =>
+      brief(page.strips.find(({ label }) => label === title)?.segments ?? []);
     assert.deepEqual(of('103 guest-103'), [
-      'stopped on pve3 60-50',
-      'running on pve3 50-40',
-      'not known 40-30',
-      'running on pve3 30-20',
-      'not known 20-10',
-      'running on pve3 10-0',
+      `${onNode(guestStateMessages.stopped(), 'pve3')} 60-50`,
+      `${runningOn('pve3')} 50-40`,
+      `${unknown} 40-30`,
+      `${runningOn('pve3')} 30-20`,
+      `${unknown} 20-10`,
+      `${runningOn('pve3')} 10-0`,
     ]);
-    assert.deepEqual(of('HA stack'), ['armed 60-20', 'not known 20-10', 'armed 10-0']);
+    assert.deepEqual(of(timelinePageMessages.haStack()), [
+      `${armed} 60-20`,
+      `${unknown} 20-10`,
+      `${armed} 10-0`,
+    ]);
   });
 
-  describe('when a node is lost', () => {
+  describe('when a node goes offline', () => {
     const stripOf = async (bench: ModelBench, label: string): Promise<string[]> =>
       brief((await pageOf(bench)).strips.find((strip) => strip.label === label)?.segments ?? []);
 
-    it('tells one story of a guest that HA starts elsewhere, down from the first moment', async () => {
+    it('shows one strip for a recovered guest, with the outage starting at the failure', async () => {
       const bench = benchWith([
         buildEvent({ atMs: ago(40) }),
         guestMove(40, 'running', 'nodeLost'),
@@ -396,12 +462,12 @@ describe('timeline page', () => {
       const strips = page.strips.filter(({ label }) => label.includes('101'));
       assert.equal(strips.length, 1);
       assert.deepEqual(brief(strips[0]?.segments ?? []), [
-        'running on pve3 60-40',
-        'down with pve3 40-38',
-        'waiting for fence on pve3 38-36',
-        'finding a new node 36-34',
-        'started just now 34-33.9',
-        'running on pve1 33.9-0',
+        `${runningOn('pve3')} 60-40`,
+        `${downWith('pve3')} 40-38`,
+        `${onNode(haResourceStateMessages.awaitingFencing(), 'pve3')} 38-36`,
+        `${resourceWordState('recovery', null).label} 36-34`,
+        `${haResourceStateMessages.justStarted()} 34-33.9`,
+        `${runningOn('pve1')} 33.9-0`,
       ]);
       assert.deepEqual(
         strips[0]?.segments.map(({ tone }) => tone),
@@ -409,15 +475,15 @@ describe('timeline page', () => {
       );
     });
 
-    it('shows guests without HA that are down since before the time on the page', async () => {
+    it('shows guests that have been down since before the time range', async () => {
       const bench = benchWith([]);
       only(bench).change({ nodes: [buildLostNode('pve1', ago(90))] });
-      assert.deepEqual(await stripOf(bench, '103 guest-103'), ['down with pve1 60-0']);
-      assert.deepEqual(await stripOf(bench, '101 guest-101'), ['down with pve1 60-0']);
+      assert.deepEqual(await stripOf(bench, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(bench, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
     });
   });
 
-  it('has rows whose menu knows before the click what is off, as in other lists', async () => {
+  it('tags each row with the hidden and disabled items of its context menu', async () => {
     const bench = benchWith([guestMove(5, 'running', 'stopped')]);
     const menu = async () => (await pageOf(bench)).table.rows[0]?.unfit?.split(' ') ?? [];
     assert.deepEqual(await menu(), ['start', 'resume', 'add_to_ha', 'unlock', 'recover']);
@@ -425,12 +491,12 @@ describe('timeline page', () => {
       guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],
     });
     const words = await menu();
-    // A stopped guest has nothing to shut down, and a locked one cannot start now.
+    // A stopped guest cannot be shut down, and a locked one cannot be started.
     for (const word of ['shutdown', 'off_guests', 'why_locked']) assert.ok(words.includes(word), word);
     assert.ok(!words.includes('unlock') && !words.includes('start'));
   });
 
-  it('has rows whose menu is for what the event is about, and none for what is gone', async () => {
+  it("links each row's context menu to its record, unless the record no longer exists", async () => {
     const about = async (over: Partial<FleetEvent>): Promise<string | null | undefined> => {
       const page = await pageOf(benchWith([buildEvent({ id: 'one', atMs: ago(5), ...over })]));
       return page.table.rows[0]?.about;
@@ -443,18 +509,18 @@ describe('timeline page', () => {
     assert.equal(await about({ kind: 'quorum', subject: 'quorum', node: null }), 'cluster:demo.prod');
   });
 
-  it('shows the kinds that are wanted and leaves the strips whole', async () => {
+  it('applies the kind filter to the table but not to the strips', async () => {
     const bench = benchWith([
       buildEvent({ atMs: ago(30) }),
       buildEvent({ kind: 'unknown', subject: 'weather', atMs: ago(5) }),
     ]);
-    assert.equal((await pageOf(bench)).table.rows.length, 2, 'a kind of a newer server shows as well');
+    assert.equal((await pageOf(bench)).table.rows.length, 2, 'kinds from a newer server are shown too');
     const page = await pageOf(bench, { ...choice, kinds: ['task'] });
     assert.equal(page.table.rows.length, 0);
     assert.equal(page.strips.find(({ label }) => label === 'pve3')?.segments.length, 2);
   });
 
-  it('asks for a guest and for what explains its fate', async () => {
+  it('queries the events of a guest and the cluster events that explain them', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const asked: EventsQuery[] = [];
     only(bench).timeline = async (query) => {
@@ -471,11 +537,11 @@ describe('timeline page', () => {
     );
     assert.deepEqual(
       page.strips.map(({ label }) => label),
-      ['quorum', '101 guest-101'],
+      [quorumLabel, '101 guest-101'],
     );
   });
 
-  it('puts several servers together under their names', async () => {
+  it('merges several servers and prefixes the cluster names', async () => {
     const bench = openModel({ a: buildFleet('prod'), b: buildFleet('lab') });
     const [a, b] = Object.values(bench.connections);
     assert.ok(a && b);
@@ -491,11 +557,11 @@ describe('timeline page', () => {
     );
     assert.deepEqual(
       page.strips.map(({ label }) => label),
-      ['lab: quorum', 'lab: pve3', 'prod: quorum', 'prod: pve3'],
+      [`lab: ${quorumLabel}`, 'lab: pve3', `prod: ${quorumLabel}`, 'prod: pve3'],
     );
   });
 
-  it('keeps what was read when a later reading fails, and says so', async () => {
+  it('keeps the loaded events and shows a banner when a refresh fails', async () => {
     const bench = benchWith([buildEvent({ atMs: ago(30) })]);
     const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
     await feed.refresh();
@@ -508,23 +574,29 @@ describe('timeline page', () => {
       nowMs: builtAtMs,
     });
     assert.equal(page.table.rows.length, 1);
-    assert.match(page.banners.at(-1)?.what ?? '', /demo: the timeline is not read/);
+    assert.match(
+      page.banners.at(-1)?.what ?? '',
+      messagePattern(timelinePageMessages.loadFailed, { connection: 'demo' }),
+    );
   });
 
-  it('says of a server without a timeline that it has none, and shows nothing as known', async () => {
+  it('reports a server without a timeline and shows all states as unknown', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     only(bench).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
     const page = await pageOf(bench);
-    assert.match(page.banners.at(-1)?.what ?? '', /keeps no timeline/);
+    assert.match(
+      page.banners.at(-1)?.what ?? '',
+      messagePattern(timelinePageMessages.notSupported, { connection: 'demo' }),
+    );
     for (const { segments } of page.strips) assert.ok(segments.every(({ tone }) => tone === 'unknown'));
   });
 
-  it('tells what the server says about its record', async () => {
+  it("shows the server's notice", async () => {
     const bench = benchWith([], { kept: 'memory', notice: 'This server has no store.' });
     assert.match((await pageOf(bench)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
   });
 
-  it('knows nothing of the time after the console lost its server', async () => {
+  it('shows the time since the connection was lost as unknown', async () => {
     const bench = benchWith([]);
     const connection = only(bench);
     await bench.clock.advance(10 * minute);
@@ -546,7 +618,7 @@ describe('timeline page', () => {
   });
 });
 
-describe('reading events in pages', () => {
+describe('loading events in pages', () => {
   const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
 
@@ -561,7 +633,7 @@ describe('reading events in pages', () => {
     return asked;
   }
 
-  it('goes back on demand, to the end, without a gap or twice', async () => {
+  it('loads older pages on demand, without gaps or duplicates', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const asked = paged(bench);
     const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
@@ -583,7 +655,7 @@ describe('reading events in pages', () => {
     );
   });
 
-  it('reads the new ones again with a little overlap, and takes a task that ended in its place', async () => {
+  it('reloads recent events with an overlap, and updates a task that has ended', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
     only(bench).timeline = async () => buildEvents([task]);

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
 import { aboutTimeline, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
+import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { type ModelBench, only, openModel } from './support.ts';
 
-describe('the timeline page, open', () => {
+describe('an open timeline page', () => {
   let bench: ModelBench;
   let page: ConsolePage;
   let asked: number;
@@ -35,7 +37,7 @@ describe('the timeline page, open', () => {
   const choose = (name: string, value: string) => page.handle({ kind: 'input', name, value });
   const chosen = () => JSON.parse(page.about) as Record<string, unknown>;
 
-  it('reads while it is seen, every few seconds, and not while it is hidden', async () => {
+  it('polls every few seconds while visible, and not while hidden', async () => {
     assert.equal(asked, 0);
     page.setVisible?.(true);
     await settle();
@@ -54,7 +56,7 @@ describe('the timeline page, open', () => {
     [20, 20],
     [90, 60],
   ] as const)
-    it(`draws ${drawnMinutes} minutes of the last hour where ${recordedMinutes} are recorded`, async () => {
+    it(`draws ${drawnMinutes} minutes of the last hour if ${recordedMinutes} were recorded`, async () => {
       const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
       only(bench).timeline = async () => buildEvents([], { recorded });
       page.setVisible?.(true);
@@ -64,10 +66,13 @@ describe('the timeline page, open', () => {
         .blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
       const strips = parts.find((block) => block.kind === 'strips');
       assert.equal(strips?.fromMs, builtAtMs - drawnMinutes * 60_000);
-      assert.equal(JSON.stringify(parts).includes('Recording started at'), recordedMinutes < 60);
+      assert.equal(
+        messagePattern(timelinePageMessages.recordingStartedAt).test(JSON.stringify(parts)),
+        recordedMinutes < 60,
+      );
     });
 
-  it('is about what was chosen last', () => {
+  it('stores the current filter in its page key', () => {
     void choose('range', 'week');
     void choose('guest', '101');
     assert.deepEqual([chosen().range, chosen().guest], ['week', 101]);
@@ -81,7 +86,7 @@ describe('the timeline page, open', () => {
     assert.equal(chosen().range, 'week');
   });
 
-  it('leaves files and reading the fleet to the commands', async () => {
+  it('delegates export and refresh to commands', async () => {
     await choose('export', '');
     await choose('refresh', '');
     assert.deepEqual(ran, ['proxbox.cluster.exportTimeline', 'proxbox.view.refresh']);

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { MissingRight } from '../../../src/contract/model/missingRight.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
+import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
+import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
+import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
+import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { buildEvent, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { guestMove, haMove, openModel } from './support.ts';
 
@@ -48,7 +52,22 @@ function task(type: string, minutes: number, vmid: number | null): FleetEvent {
   });
 }
 
-describe('events that belong together', () => {
+const online = recordedStateMessages.online();
+const offline = recordedStateMessages.offline();
+const fencing = recordedStateMessages.fencing();
+const runningOn = (node: string): string =>
+  recordedStateMessages.onNode({ state: guestStateMessages.running(), node });
+const stopOnPve3 = `${runningOn('pve3')} → ${recordedStateMessages.onNode({ state: guestStateMessages.stopped(), node: 'pve3' })}`;
+const nodeSummary = timelinePageMessages.afterOffline({
+  change: timelinePageMessages.sameStateAgain({ state: online }),
+  duration: '10m',
+});
+const guestSummary = timelinePageMessages.afterDowntime({
+  change: `${runningOn('pve3')} → ${runningOn('pve1')}`,
+  duration: '6m',
+});
+
+describe('groups of timeline events', () => {
   const loss = [
     buildEvent({ atMs: ago(40) }),
     guestMove(40, 'running', 'nodeLost'),
@@ -61,54 +80,60 @@ describe('events that belong together', () => {
     buildEvent({ kind: 'fencing', atMs: ago(30), from: 'fence', to: 'online' }),
   ];
 
-  it('tell the loss of a node in one row, which unfolds its guests, and each of them what happened to it', () => {
+  it('summarize a node failure in one row that expands to its guests and their events', () => {
     const rows = rowsOf(loss);
     const [node, ...others] = heads(rows);
     assert.equal(others.length, 0);
-    assert.equal(node?.cells.what?.text, 'node pve3');
-    assert.equal(node?.cells.change?.text, 'online again, lost 10 min · 1 guest runs again');
-    assert.equal(node?.problem, true, 'that it is over does not make it good');
+    assert.equal(node?.cells.what?.text, changeTextMessages.node({ name: 'pve3' }));
+    assert.equal(
+      node?.cells.change?.text,
+      timelinePageMessages.guestsRecovered({ change: nodeSummary, count: 1 }),
+    );
+    assert.equal(node?.problem, true, 'an outage remains a problem after it has ended');
     const parts = rows.filter(({ partOf }) => partOf === node?.id);
     assert.deepEqual(changes(parts), [
-      'online → lost',
-      'lost → being fenced',
-      'being fenced → online',
-      'running on pve3 → running on pve1, down 6 min',
+      `${online} → ${offline}`,
+      `${offline} → ${fencing}`,
+      `${fencing} → ${online}`,
+      guestSummary,
     ]);
     assert.equal(rows.filter(({ partOf }) => partOf === parts.at(-1)?.id).length, 6);
   });
 
-  it('say while it lasts how many guests are down', () => {
-    assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 2)))), ['online → lost · 1 guest down']);
+  it('count the affected guests during an outage', () => {
+    assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 2)))), [
+      timelinePageMessages.guestsDown({ change: `${online} → ${offline}`, count: 1 }),
+    ]);
     assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 8)))), [
-      'online → being fenced · 1 guest runs again',
+      timelinePageMessages.guestsRecovered({ change: `${online} → ${fencing}`, count: 1 }),
     ]);
   });
 
-  it('stand by themselves on the page of a guest', () => {
-    assert.deepEqual(changes(heads(rowsOf(loss, 101))), [
-      'online again, lost 10 min',
-      'running on pve3 → running on pve1, down 6 min',
-    ]);
+  it('are not nested when the page is filtered to a guest', () => {
+    assert.deepEqual(changes(heads(rowsOf(loss, 101))), [nodeSummary, guestSummary]);
   });
 
-  it('are a problem when a guest went off without anybody asking', () => {
+  it('are a problem if a guest stopped unexpectedly', () => {
     const shown = (...events: FleetEvent[]) =>
       heads(rowsOf(events)).map(({ cells, problem }) => [cells.change?.text, problem]);
     const stop = guestMove(20, 'running', 'stopped');
-    assert.deepEqual(shown(stop), [['running on pve3 → stopped on pve3', true]]);
-    assert.deepEqual(shown(task('qmshutdown', 20.1, 101), stop), [
-      ['running on pve3 → stopped on pve3', false],
-    ]);
+    assert.deepEqual(shown(stop), [[stopOnPve3, true]]);
+    assert.deepEqual(shown(task('qmshutdown', 20.1, 101), stop), [[stopOnPve3, false]]);
     assert.ok(shown(task('stopall', 20.1, null), stop).every(([, problem]) => problem === false));
     assert.deepEqual(shown(stop, guestMove(19, 'stopped', 'running')), [
-      ['running on pve3 again, down 1 min', true],
+      [
+        timelinePageMessages.afterDowntime({
+          change: timelinePageMessages.sameStateAgain({ state: runningOn('pve3') }),
+          duration: '1m',
+        }),
+        true,
+      ],
     ]);
   });
 
-  it('are no problem when a task asked for it while nobody looked, or one of others that are hidden may have', () => {
+  it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
     const isProblem = (events: readonly FleetEvent[], missing: MissingRight[] = []) =>
-      rowsOf(events, null, missing).find(({ cells }) => /→ stopped/.test(cells.change?.text ?? ''))?.problem;
+      rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.problem;
     const seenLate = { ...guestMove(5, 'running', 'stopped'), afterMs: ago(55) };
     assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);
     assert.equal(isProblem([seenLate]), true);
@@ -116,7 +141,7 @@ describe('events that belong together', () => {
     assert.equal(isProblem([seenLate], [right]), false);
   });
 
-  it('are not what lies apart, nor tasks that moved nothing', () => {
+  it('exclude events that are far apart and tasks that change no state', () => {
     const rows = rowsOf([
       guestMove(50, 'running', 'stopped'),
       guestMove(20, 'stopped', 'running'),
@@ -126,7 +151,7 @@ describe('events that belong together', () => {
     assert.deepEqual(heads(rows), rows);
   });
 
-  it('have the log of a task behind its row', () => {
+  it("open a task's log from its row", () => {
     const [row] = rowsOf([task('vzdump', 20, 102)]);
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid: 'UPID:pve3:vzdump' });
   });

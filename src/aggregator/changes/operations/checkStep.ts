@@ -5,6 +5,7 @@ import { blockerMessage, operationBlocker } from '../../../contract/operate/prec
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import type { VerbName } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
@@ -39,10 +40,7 @@ export interface CheckOptions {
   readonly settings: ReadIntentSettings;
   readonly patiently: Patiently;
   /** Why an open approval request prevents the step; `null` if none does. */
-  readonly approvalBlocker?: (
-    cluster: string,
-    step: { readonly verb: VerbName; readonly vmid: number | null; readonly options: unknown },
-  ) => Promise<VerbObstacle | null>;
+  readonly approvalBlocker?: (cluster: string, step: GuardedStep) => Promise<VerbObstacle | null>;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -92,7 +90,7 @@ export async function checkStep(
       );
     if (options !== undefined && (await verb.isSo(subject, options, api, null)))
       return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
-    const asked = { verb: step.name, vmid: subject.vmid, options };
+    const asked: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
     const obstacle =
       (await sharedObstacle(step, subject, membership, api, probe)) ??
       (options === undefined

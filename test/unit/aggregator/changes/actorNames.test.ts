@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { toActor } from '../../../../src/contract/intent/actorName.ts';
 import { actorSchema } from '../../../../src/contract/intent/permissions.ts';
 
-describe('names of actors', () => {
-  it('are made from whatever the operating system calls somebody', () => {
+describe('actor names', () => {
+  it('are derived from any operating system user name', () => {
     for (const [name, expected] of [
       ['mira', 'mira'],
       ['Jürgen Groß', 'Jurgen Gro'],

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { AuditUnavailable } from '../../../../src/aggregator/audit/auditUnavailable.ts';
+import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService, planLifeMs } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
@@ -6,6 +9,8 @@ import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -23,7 +28,7 @@ const remove: IntentDiff = {
   reason: 'decommissioned',
 };
 
-describe('applying', () => {
+describe('an apply run', () => {
   let cluster: FakeCluster;
   let store: MemoryStore;
   let journal: MemoryJournal;
@@ -90,7 +95,7 @@ describe('applying', () => {
     throw new assert.AssertionError({ message: `expected ${reason}` });
   };
 
-  it('makes the calls of the plan, follows the task, and journals before it acts', async () => {
+  it('writes the audit log entry, sends the planned calls and follows the task', async () => {
     cluster.onWrite = async ({ method }) => {
       assert.deepEqual(journal.lines.slice(0, 2), [
         'mira intent_apply run/run-1 null',
@@ -110,7 +115,7 @@ describe('applying', () => {
     ]);
   });
 
-  it('changes nothing about a guest whose change cannot be journaled, and goes on', async () => {
+  it('skips a change whose audit log entry cannot be written, and continues', async () => {
     const begin = journal.begin.bind(journal);
     journal.begin = async (action) => {
       if (action.target === 'qemu/105' || action.target === 'qemu/140') throw new Error('disk full');
@@ -130,7 +135,7 @@ describe('applying', () => {
     assert.equal(cluster.writes.length, 1);
   });
 
-  it('changes nothing more once the key that began it is revoked or may no longer do it', async () => {
+  it('makes no further changes once its key is revoked or loses the permission', async () => {
     const answers = [mira, actorNamed('mira', ['view', 'intent_create_vm']), null];
     const holder = { ...mira, renewed: async () => answers.shift() ?? null };
     const update = (vmid: number): IntentDiff => ({
@@ -152,13 +157,13 @@ describe('applying', () => {
     assert.equal(cluster.writes.length, 1);
   });
 
-  it('names the open request of a deletion that was asked for before', async () => {
+  it('refers to the open request when a deletion was already requested', async () => {
     await run([remove]);
     const { items } = await run([remove], { runUuid: 'run-2' });
     assert.deepEqual([items[0]?.status, items[0]?.deletion_request_id], ['skipped', 1]);
   });
 
-  it('begins no run for a key that may do none of its changes', async () => {
+  it('does not start for a key that may make none of its changes', async () => {
     const viewer = actorNamed('vera', ['view']);
     await refused(
       service.apply.start(cluster, viewer, { runUuid: 'run-1', planHash: null, diffs: [create, retag] }),
@@ -169,7 +174,7 @@ describe('applying', () => {
     assert.deepEqual(journal.lines, []);
   });
 
-  it('goes on when one change ends in a defect, and does not know what became of that one', async () => {
+  it('continues after an internal error, and reports that change as unknown', async () => {
     let isBroken = false;
     settings = settingsWith({
       allowsWrites: () => {
@@ -187,7 +192,7 @@ describe('applying', () => {
     assert.deepEqual([items[0]?.status, items[1]?.status], ['outcome_unknown', 'succeeded']);
   });
 
-  it('never journals that nothing was done when a defect came after the change was sent', async () => {
+  it('never records "nothing changed" when an internal error follows the call', async () => {
     cluster.onWrite = async () => {
       cluster.set('/nodes/pve1/qemu/106/pending', new TypeError('a defect'));
       return null;
@@ -202,7 +207,7 @@ describe('applying', () => {
     );
   });
 
-  it('never destroys: a deletion becomes a request with the guest marked', async () => {
+  it('turns a deletion into a request and tags the guest instead of destroying it', async () => {
     const { run: ended, items } = await run([remove]);
     assert.deepEqual(
       [ended.overall, items[0]?.status, items[0]?.deletion_request_id],
@@ -217,7 +222,7 @@ describe('applying', () => {
     assert.equal(request?.snapshot.config.scsi0, 'local-lvm:vm-105-disk-0,size=32G');
   });
 
-  it('keeps failures apart: one bad change does not stop the others', async () => {
+  it('continues with the other changes after one fails', async () => {
     cluster.onWrite = async (write) => {
       if (write.path.endsWith('/qemu'))
         throw new HttpFailure('httpError', 'pve1', 'no space left', { httpStatus: 500 });
@@ -240,7 +245,7 @@ describe('applying', () => {
     assert.match(items[0]?.message ?? '', /no space left/);
   });
 
-  it('tells a failed task as a failure', async () => {
+  it('reports a failed task as a failure', async () => {
     taskIs(createUpid, { status: 'stopped', exitstatus: "command 'lvcreate' failed" });
     const { items } = await run([create]);
     assert.equal(items[0]?.status, 'failed');
@@ -256,11 +261,11 @@ describe('applying', () => {
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'succeeded');
   });
 
-  it('says of an empty list that there was nothing to do', async () => {
+  it('reports an empty list as a no-op', async () => {
     assert.equal((await run([])).run.overall, 'no_op');
   });
 
-  it('skips what is so already', async () => {
+  it('skips a guest that is already in the desired state', async () => {
     const { items, run: ended } = await run([{ ...retag, payload: { vmid: 106, node: 'pve1', cores: 2 } }]);
     assert.deepEqual(
       [items[0]?.status, items[0]?.reason, ended.overall],
@@ -269,7 +274,7 @@ describe('applying', () => {
     assert.deepEqual(cluster.writes, []);
   });
 
-  it('is off until writing is switched on', async () => {
+  it('is rejected until write access is enabled', async () => {
     settings = settingsWith({ writesEnabled: false });
     await refused(start([create]), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
@@ -278,7 +283,7 @@ describe('applying', () => {
     assert.equal(await store.runs.find('run-1'), null);
   });
 
-  it('stops between changes when writing is switched off meanwhile', async () => {
+  it('stops between changes when write access is disabled', async () => {
     cluster.onWrite = async () => {
       settings = settingsWith({ writesEnabled: false });
       return createUpid;
@@ -302,7 +307,7 @@ describe('applying', () => {
     assert.deepEqual(cluster.writes, []);
   });
 
-  it('does nothing when the journal cannot be written', async () => {
+  it('does nothing when the audit log cannot be written', async () => {
     const begin = journal.begin.bind(journal);
     journal.begin = async (action) => {
       if (action.action === 'intent_create_qemu') journal.fail();
@@ -310,19 +315,19 @@ describe('applying', () => {
     };
     const { items } = await run([create]);
     assert.deepEqual([items[0]?.status, items[0]?.reason], ['failed', 'journal_unavailable']);
-    await assert.rejects(start([create], { runUuid: 'run-2' }), /journal cannot be written/);
+    await assert.rejects(start([create], { runUuid: 'run-2' }), AuditUnavailable);
     assert.deepEqual(cluster.writes, []);
   });
 
-  describe('the same run again', () => {
-    it('is the same run, not a second one', async () => {
+  describe('when repeated', () => {
+    it('returns the existing run', async () => {
       await run([create]);
       const again = await start([create]);
       assert.equal(again.run.overall, 'succeeded');
       assert.equal(cluster.writes.length, 1);
     });
 
-    it('is the same run while it is under way, and from another process', async () => {
+    it('returns the existing run while it is in progress, also from another process', async () => {
       const other = startProcess('two');
       const [first, second] = await Promise.all([
         start([create]),
@@ -333,7 +338,7 @@ describe('applying', () => {
       assert.equal(cluster.writes.length, 1);
     });
 
-    it('is refused with other changes or from somebody else', async () => {
+    it('is rejected with different changes or a different actor', async () => {
       await run([create]);
       await refused(start([retag]), 409, 'run_uuid_reused');
       await refused(
@@ -348,19 +353,19 @@ describe('applying', () => {
     });
   });
 
-  describe('bound to a plan', () => {
+  describe('when bound to a plan', () => {
     const planned = async (diffs: readonly IntentDiff[]): Promise<string> => {
       const { plan_hash: hash } = await service.plan(cluster, mira, diffs);
       assert.ok(hash);
       return hash;
     };
 
-    it('goes through while nothing moved', async () => {
+    it('succeeds while the live state is unchanged', async () => {
       const { run: ended } = await run([create, retag], { planHash: await planned([create, retag]) });
       assert.equal(ended.overall, 'succeeded');
     });
 
-    it('is refused to somebody else than who made the plan', async () => {
+    it('is rejected for an actor other than the author of the plan', async () => {
       const planHash = await planned([create]);
       await refused(
         service.apply.start(cluster, actorNamed('eve'), { runUuid: 'run-1', planHash, diffs: [create] }),
@@ -369,7 +374,7 @@ describe('applying', () => {
       );
     });
 
-    it('is refused when the live state moved, and says what', async () => {
+    it('is rejected with the differences when the live state has changed', async () => {
       const planHash = await planned([create, retag]);
       cluster.setConfig('pve1', 'qemu', 106, { name: 'web-01', cores: 4, digest: 'later' });
       const refusal = await refused(start([create, retag], { planHash }), 409, 'plan_state_moved');
@@ -380,7 +385,7 @@ describe('applying', () => {
       assert.deepEqual(cluster.writes, []);
     });
 
-    it('is refused when the plan is over, unknown, or was made from other changes', async () => {
+    it('is rejected when the plan is expired, unknown or for other changes', async () => {
       const planHash = await planned([create]);
       await refused(start([retag], { planHash }), 409, 'plan_mismatch');
       await refused(start([create], { planHash: 'none' }), 409, 'plan_unknown');
@@ -388,7 +393,7 @@ describe('applying', () => {
       await refused(start([create], { planHash }), 409, 'plan_expired');
     });
 
-    it('is over only when the cluster agrees, or does not tell its time: the clock of this server may be ahead', async () => {
+    it('treats the plan as expired only when the cluster agrees or reports no time', async () => {
       const planHash = await planned([create]);
       const rightClock = clock;
       clock = new FakeClock(rightClock.now() + 40 * 24 * 3_600_000);
@@ -404,7 +409,7 @@ describe('applying', () => {
       assert.equal(cluster.writes.length, 1);
     });
 
-    it('fails the change whose guest moved while earlier changes were made', async () => {
+    it('fails a change whose guest was modified during earlier changes', async () => {
       const planHash = await planned([create, retag]);
       taskIs(createUpid, { status: 'running' });
       await start([create, retag], { planHash });
@@ -423,7 +428,7 @@ describe('applying', () => {
     });
   });
 
-  describe('when an answer is lost', () => {
+  describe('when a response is lost', () => {
     it('finds the task of a creation and follows it', async () => {
       cluster.tasksStartWithNextCall = true;
       cluster.onWrite = () => Promise.reject(lost());
@@ -433,10 +438,10 @@ describe('applying', () => {
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       const { items } = await run([create]);
       assert.deepEqual([items[0]?.status, items[0]?.upid], ['succeeded', createUpid]);
-      assert.equal(cluster.writes.length, 1, 'and does not send it again');
+      assert.equal(cluster.writes.length, 1, 'the call is not repeated');
     });
 
-    it('says that the outcome is unknown when there is none', async () => {
+    it('reports an unknown outcome when there is no task', async () => {
       cluster.onWrite = () => Promise.reject(lost());
       cluster.set('/nodes/pve1/tasks', []);
       await start([create]);
@@ -446,7 +451,7 @@ describe('applying', () => {
       assert.equal(cluster.writes.length, 1);
     });
 
-    it('looks whether a change is in force', async () => {
+    it('checks whether the change was applied', async () => {
       cluster.onWrite = async ({ path, params }) => {
         cluster.set(path, { ...(cluster.answers.get(path) as object), ...params });
         throw lost();
@@ -454,7 +459,7 @@ describe('applying', () => {
       assert.equal((await run([retag])).items[0]?.status, 'succeeded');
     });
 
-    it('waits for a change that takes longer than its answer was waited for, as a new disk does', async () => {
+    it('waits for a slow change such as a new disk', async () => {
       const itemNow = async () => (await store.runs.find('run-1'))?.items[0];
       cluster.onWrite = async ({ path, params }) => {
         clock.setTimeout(() => {
@@ -470,16 +475,22 @@ describe('applying', () => {
       assert.equal(cluster.writes.length, 1);
     });
 
-    it('does not say that nothing was changed because nothing is changed yet', async () => {
+    it('does not report "nothing changed" for a change that may still happen', async () => {
       cluster.onWrite = () => Promise.reject(lost());
       await run([retag]);
       await clock.advance(120_000);
       const item = (await store.runs.find('run-1'))?.items[0];
       assert.equal(item?.status, 'outcome_unknown');
-      assert.match(item?.message ?? '', /the guest is unchanged 120 s later\. Look at the guest/);
+      assert.match(
+        item?.message ?? '',
+        patternSequence(
+          messagePattern(applyResultMessages.guestUnchanged, { seconds: 120 }),
+          messagePattern(changeServiceMessages.checkGuest),
+        ),
+      );
     });
 
-    it('waits for a node that is away, and gives up as unknown rather than as done', async () => {
+    it('waits for an unreachable node, then reports an unknown outcome', async () => {
       taskIs(createUpid, { status: 'running' });
       await run([create]);
       cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(createUpid)}/status`, lost());
@@ -490,7 +501,7 @@ describe('applying', () => {
     });
   });
 
-  it('leaves out what has not begun when it is cancelled', async () => {
+  it('cancels the changes that have not started', async () => {
     taskIs(createUpid, { status: 'running' });
     await run([create, retag]);
     await service.runs.cancel('run-1', mira);
@@ -507,7 +518,7 @@ describe('applying', () => {
     await refused(service.runs.cancel('none', mira), 404, 'run_unknown');
   });
 
-  it('tells each change as an event that can be read again', async () => {
+  it('emits a replayable event for each change', async () => {
     await run([create, retag]);
     const events = await store.runs.events('run-1', 0);
     assert.deepEqual([events[0]?.name, events.at(-1)?.name], ['plan_summary', 'done']);
@@ -518,7 +529,7 @@ describe('applying', () => {
     assert.ok(events.slice(1, -1).every(({ name }) => name === 'apply_progress'));
   });
 
-  it('stays with its process for as long as its tasks take', async () => {
+  it('keeps its lease for as long as its tasks take', async () => {
     taskIs(createUpid, { status: 'running' });
     await run([create, retag]);
     const other = startProcess('two');
@@ -532,7 +543,7 @@ describe('applying', () => {
     assert.equal((await store.runs.find('run-1'))?.run.overall, 'succeeded');
   });
 
-  it('is not waited for without end', async () => {
+  it('is awaited only until a timeout', async () => {
     taskIs(createUpid, { status: 'running' });
     await run([create]);
     let isOver = false;
@@ -546,7 +557,7 @@ describe('applying', () => {
     assert.equal((await store.runs.find('run-1'))?.run.state, 'running');
   });
 
-  it('is let go when its process ends, and taken up at once by the next', async () => {
+  it('is released at shutdown and recovered immediately by the next process', async () => {
     taskIs(createUpid, { status: 'running' });
     await run([create]);
     let isOver = false;
@@ -567,7 +578,7 @@ describe('applying', () => {
     ]);
   });
 
-  it('is brought to a clear end by another process when the one at work dies', async () => {
+  it('is finished by another process when its owner dies', async () => {
     taskIs(createUpid, { status: 'running' });
     await run([create, retag]);
     clock = new FakeClock(clock.now() + 31_000);
@@ -589,7 +600,7 @@ describe('applying', () => {
     assert.deepEqual(
       journal.lines,
       ['mira intent_apply run/run-1 failed', 'mira intent_create_qemu qemu/140 succeeded'],
-      'what was announced is completed by who took over',
+      'the recovering process completes the open entries',
     );
   });
 });

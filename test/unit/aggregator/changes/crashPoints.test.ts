@@ -7,7 +7,7 @@ import { Mortal, startProcess } from './mortalProcess.ts';
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
 
-/** A Proxmox that takes a while for its tasks, and shows them in its list. */
+/** Returns a fake cluster whose tasks take some time and appear in its task list. */
 function worldOf(clock: FakeClock) {
   const cluster = new FakeCluster();
   const statusPath = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
@@ -26,11 +26,11 @@ function worldOf(clock: FakeClock) {
   return cluster;
 }
 
-describe('a process that is killed', () => {
+describe('a process that is killed during a deletion', () => {
   const mira = actorNamed('mira', ['view', 'intent_delete_vm']);
   const tom = actorNamed('tom', ['view', 'authorize_deletion_request']);
 
-  /** Executes an approved request in a process with so many contacts to live, then lets another one take over. */
+  /** Executes an approved request in a process that dies after `contacts` I/O calls, then lets another take over. */
   const story = async (contacts: number, diesAfter: boolean) => {
     const clock = new FakeClock();
     const world = {
@@ -58,13 +58,13 @@ describe('a process that is killed', () => {
   };
 
   for (const diesAfter of [false, true]) {
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact leaves a deletion done once, or approved and not begun`, async () => {
+    it(`deletes the guest once or leaves the request approved, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
       const ends = new Map<string, number>();
       let contacts = 0;
       for (; ; contacts += 1) {
         const { died, record, destroys, world } = await story(contacts, diesAfter);
         if (!died) break;
-        const where = `killed at contact ${contacts}`;
+        const where = `killed at I/O call ${contacts}`;
         const isGone = !(world.cluster.answers.get('/cluster/resources') as { vmid?: number }[]).some(
           ({ vmid }) => vmid === 105,
         );
@@ -76,11 +76,11 @@ describe('a process that is killed', () => {
           assert.equal(isGone, true, `${where}: succeeded, but the guest is there`);
         else assert.equal(isGone, false, `${where}: the guest is gone, but the request is ${record.state}`);
         const open = world.journal.entries.filter(({ result }) => result === null);
-        assert.deepEqual(open, [], `${where}: left open in the journal`);
+        assert.deepEqual(open, [], `${where}: an audit log entry is still open`);
         assert.ok(['approved', 'succeeded'].includes(record.state), `${where}: left ${record.state}`);
       }
-      assert.ok(contacts > 15, `only ${contacts} moments were tried`);
-      // Each kind of end must have been seen, or the test has lost its grip.
+      assert.ok(contacts > 15, `only ${contacts} crash points were tested`);
+      // Every possible result must occur, or the test no longer covers the crash points.
       assert.deepEqual([...ends.keys()].sort(), ['approved', 'succeeded']);
     });
   }

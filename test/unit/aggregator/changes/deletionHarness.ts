@@ -7,24 +7,24 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
-/** UPID of the destroy of guest 105. */
+/** UPID of the task that destroys guest 105. */
 export const destroyUpid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 export const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
 export const wish = { ...target, reason: 'decommissioned', runUuid: null };
 
-/** May ask for a deletion. */
+/** An actor who may request a deletion. */
 export const mira = actorNamed('mira', ['view', 'intent_delete_vm']);
-/** May decide on one. */
+/** An actor who may approve a request. */
 export const tom = actorNamed('tom', ['view', 'authorize_deletion_request']);
 
-/** A cluster, a store and a journal, and processes that share them. Configuration writes take effect. */
+/** A fake cluster, a store and an audit log, shared by the processes of a test. Configuration writes take effect. */
 export class DeletionHarness {
   readonly cluster = new FakeCluster();
   readonly store = new MemoryStore();
   readonly journal = new MemoryJournal();
   clock = new FakeClock();
   settings: IntentSettings = settingsWith();
-  /** Whether the keys of those who gave orders are still valid. */
+  /** Whether the keys of the actors who started an execution are still valid. */
   hasKeys = true;
   readonly service: IntentService;
 
@@ -62,13 +62,13 @@ export class DeletionHarness {
     this.cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/status`, status);
   }
 
-  /** The list of running and of all tasks of pve1. */
+  /** Sets the active and the complete task list of pve1. */
   tasksAre(active: readonly object[], all: readonly object[] = active): void {
     this.cluster.set('/nodes/pve1/tasks?vmid=105&source=active', active);
     this.cluster.set('/nodes/pve1/tasks', all);
   }
 
-  /** Request 1 for guest 105: asked for by mira, approved by tom. */
+  /** Creates request 1 for guest 105 as mira, and approves it as tom. */
   async approved(): Promise<void> {
     await this.service.deletions.request(this.cluster, mira, wish);
     await this.service.deletions.approve(1, tom, target);
@@ -81,7 +81,7 @@ export class DeletionHarness {
   }
 }
 
-/** The refusal that a call ends in, which must be this one. */
+/** Asserts that a call is rejected with this status and reason, and returns the error. */
 export async function refused(
   work: Promise<unknown>,
   status: number,

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -41,7 +44,7 @@ describe('deletion requests', () => {
     journal = new MemoryJournal();
     clock = new FakeClock();
     settings = settingsWith();
-    // Configuration writes take effect, as the mark's does.
+    // Configuration writes, such as tagging, take effect.
     cluster.onWrite = async ({ path, params }) => {
       const old = cluster.answers.get(path) as Record<string, unknown>;
       const { digest: _digest, delete: gone, ...values } = params;
@@ -69,7 +72,7 @@ describe('deletion requests', () => {
   const stateOf = async (id = 1): Promise<string | undefined> => (await store.deletions.find(id))?.state;
   const taskEnds = (exitstatus: string): void =>
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'stopped', exitstatus });
-  /** Somebody changes the guest in Proxmox. */
+  /** Simulates a user changing the guest in Proxmox. */
   const configure = (values: object): void =>
     cluster.setConfig('pve1', 'qemu', 105, {
       ...(cluster.answers.get('/nodes/pve1/qemu/105/config') as object),
@@ -80,7 +83,7 @@ describe('deletion requests', () => {
     await service.deletions.approve(1, tom, target);
   };
 
-  it('go from asking over a second person to a destroyed guest', async () => {
+  it('destroy the guest after a second person approves and executes them', async () => {
     const request = await service.deletions.request(cluster, mira, wish);
     assert.deepEqual([request.state, request.requested_by, request.tagged], ['pending', 'mira', 1]);
     assert.equal(
@@ -114,10 +117,10 @@ describe('deletion requests', () => {
     );
   });
 
-  describe('need four eyes', () => {
+  describe('under the two-person rule', () => {
     const both = ['view', 'intent_delete_vm', 'authorize_deletion_request'];
 
-    it('so the requester is refused, whatever else they may', async () => {
+    it('cannot be approved by the requester, whatever their permissions', async () => {
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
       await refused(
         service.deletions.approve(1, actorNamed('mira', both), target),
@@ -133,7 +136,7 @@ describe('deletion requests', () => {
       assert.ok(journal.lines.includes('mira deletion_request_approve qemu/105 blocked'));
     });
 
-    it('and another key or another spelling of the same person is no second pair', async () => {
+    it('cannot be approved with another key or spelling of the same person', async () => {
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
       await refused(
         service.deletions.approve(1, { ...actorNamed('Mira ', both), keyId: 'other' }, target),
@@ -142,7 +145,7 @@ describe('deletion requests', () => {
       );
     });
 
-    it('and a key that the requester made or rotated is none either', async () => {
+    it('cannot be approved with a key that the requester created or rotated', async () => {
       await service.deletions.request(cluster, mira, wish);
       for (const maker of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
         await refused(
@@ -170,7 +173,7 @@ describe('deletion requests', () => {
       );
     });
 
-    it('and a name that only looks different is the same person', async () => {
+    it('treat lookalike names as the same person', async () => {
       await service.deletions.request(cluster, mira, wish);
       for (const name of ['mira\uFE0F', '\u3164mira', 'm\u0131ra', 'mir\u0061\u0301', '\u200bMira'])
         await refused(
@@ -180,7 +183,7 @@ describe('deletion requests', () => {
         );
     });
 
-    it('unless the administrator allowed self-approval', async () => {
+    it('can be self-approved when the administrator allows it', async () => {
       settings = settingsWith({ selfApprovalAllowed: true });
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
       assert.equal((await service.deletions.approve(1, actorNamed('mira', both), target)).state, 'approved');
@@ -189,7 +192,7 @@ describe('deletion requests', () => {
       assert.deepEqual(cluster.destroys, []);
     });
 
-    it('and the permission to decide is not the one to ask', async () => {
+    it('need a separate permission for approval', async () => {
       await service.deletions.request(cluster, mira, wish);
       await refused(
         service.deletions.approve(1, actorNamed('ann', ['view', 'intent_delete_vm']), target),
@@ -200,7 +203,7 @@ describe('deletion requests', () => {
     });
   });
 
-  it('are executed and rejected only by who may', async () => {
+  it('can be executed and rejected only with the required permissions', async () => {
     await approved();
     await refused(
       service.executor.execute(1, actorNamed('vera', ['view', 'admin']), target),
@@ -222,8 +225,8 @@ describe('deletion requests', () => {
     assert.equal((await service.executor.execute(1, asker, target)).state, 'executing');
   });
 
-  describe('are looked at once more after they were claimed', () => {
-    /** Something happens between the claim and the destroy. */
+  describe('after they are claimed', () => {
+    /** Runs a callback between the claim and the destroy. */
     const afterClaim = (what: () => void): void => {
       const begin = journal.begin.bind(journal);
       journal.begin = (action) => {
@@ -233,13 +236,13 @@ describe('deletion requests', () => {
     };
     const moments: readonly (readonly [string, () => void, number, string])[] = [
       [
-        'writing was switched off',
+        'write access was disabled',
         () => (settings = settingsWith({ writesEnabled: false })),
         403,
         'writes_disabled',
       ],
       [
-        'writing was switched off for the cluster',
+        'write access was disabled for the cluster',
         () => (settings = settingsWith({ allowsWrites: () => false })),
         403,
         'endpoint_writes_disabled',
@@ -248,7 +251,7 @@ describe('deletion requests', () => {
       ['the guest was started', () => cluster.change(105, { status: 'running' }), 409, 'guest_not_stopped'],
     ];
     for (const [what, change, status, reason] of moments)
-      it(`and not destroyed when ${what} in that moment`, async () => {
+      it(`do not destroy the guest when ${what}`, async () => {
         await approved();
         afterClaim(change);
         await refused(service.executor.execute(1, tom, target), status, reason);
@@ -257,7 +260,7 @@ describe('deletion requests', () => {
       });
   });
 
-  it('are off until writing is switched on, at every step that changes something', async () => {
+  it('require write access at every step that changes Proxmox', async () => {
     settings = settingsWith({ writesEnabled: false });
     await refused(service.deletions.request(cluster, mira, wish), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
@@ -277,12 +280,12 @@ describe('deletion requests', () => {
     assert.equal(
       (await service.deletions.reject(1, tom, 'not now')).state,
       'rejected',
-      'keeping a guest needs no switch',
+      'rejecting needs no write access',
     );
     assert.deepEqual(cluster.destroys, []);
   });
 
-  it('must be repeated right to be approved or executed', async () => {
+  it('require the exact target to be repeated for approval and execution', async () => {
     await service.deletions.request(cluster, mira, wish);
     for (const wrong of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
       await refused(service.deletions.approve(1, tom, { ...target, ...wrong }), 409, 'target_mismatch');
@@ -291,7 +294,7 @@ describe('deletion requests', () => {
     await refused(service.deletions.approve(99, tom, target), 404, 'deletion_request_unknown');
   });
 
-  it('keep to the table of states', async () => {
+  it('allow only valid state transitions', async () => {
     await service.deletions.request(cluster, mira, wish);
     await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
     await service.deletions.approve(1, tom, target);
@@ -315,18 +318,18 @@ describe('deletion requests', () => {
     assert.equal(cluster.destroys.length, 1);
   });
 
-  it('are not filed for a guest that Proxmox protects', async () => {
+  it('are not created for a protected guest', async () => {
     configure({ protection: 1 });
     await refused(service.deletions.request(cluster, mira, wish), 409, 'guest_protected');
   });
 
-  it('ask once for a guest', async () => {
+  it('are limited to one open request per guest', async () => {
     await service.deletions.request(cluster, mira, wish);
     const refusal = await refused(service.deletions.request(cluster, mira, wish), 409, 'already_requested');
     assert.equal(refusal.extra.deletion_request_id, 1);
   });
 
-  it('lose the mark when they are rejected, and leave other tags alone', async () => {
+  it('remove only their own tag when they are rejected', async () => {
     await service.deletions.request(cluster, mira, wish);
     const rejected = await service.deletions.reject(1, tom, 'still needed');
     assert.deepEqual(
@@ -336,12 +339,12 @@ describe('deletion requests', () => {
     assert.equal((cluster.answers.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags, 'prod;db');
   });
 
-  it('can be taken back by who asked', async () => {
+  it('can be withdrawn by the requester', async () => {
     await service.deletions.request(cluster, mira, wish);
     assert.equal((await service.deletions.reject(1, mira, 'my mistake')).state, 'rejected');
   });
 
-  it('are rejected by time, with the reason TTL', async () => {
+  it('expire with the reason TTL', async () => {
     await service.deletions.request(cluster, mira, wish);
     await clock.advance(7 * dayMs - 1);
     await service.keeper.round();
@@ -354,10 +357,10 @@ describe('deletion requests', () => {
     assert.equal(journal.lines.filter((line) => line.includes('reject')).length, 1);
   });
 
-  it('wait on when only the clock of this server says that their time is over', async () => {
+  it("do not expire by the aggregator's clock alone", async () => {
     await service.deletions.request(cluster, mira, wish);
     const rightClock = clock;
-    // It started with a clock that is 40 days ahead.
+    // The aggregator starts with a clock that is 40 days ahead.
     clock = new FakeClock(rightClock.now() + 40 * dayMs);
     service = startProcess('two');
     await service.keeper.round();
@@ -368,17 +371,17 @@ describe('deletion requests', () => {
     clock = new FakeClock(rightClock.now() + 80 * dayMs);
     service = startProcess('three');
     await refused(service.executor.execute(1, tom, target), 409, 'expired');
-    assert.equal(await stateOf(), 'approved', 'nobody confirmed the time');
+    assert.equal(await stateOf(), 'approved', 'the cluster did not confirm the time');
   });
 
-  it('whose approval nobody acts on are rejected by time as well', async () => {
+  it('also expire when they are approved but not executed', async () => {
     await service.deletions.request(cluster, mira, wish);
     await clock.advance(6 * dayMs);
     await service.deletions.approve(1, tom, target);
     await clock.advance(7 * dayMs - 1);
     await service.keeper.round();
     await settle();
-    assert.equal(await stateOf(), 'approved', 'an approval has as much time as a request');
+    assert.equal(await stateOf(), 'approved', 'an approval restarts the expiry period');
     await clock.advance(1);
     await refused(service.executor.execute(1, tom, target), 409, 'expired');
     assert.deepEqual(cluster.destroys, []);
@@ -388,7 +391,7 @@ describe('deletion requests', () => {
     );
   });
 
-  it('are rejected by the keeper when an approval is too old', async () => {
+  it('are rejected by the cleanup when the approval is too old', async () => {
     await approved();
     await clock.advance(7 * dayMs);
     await service.keeper.round();
@@ -396,12 +399,12 @@ describe('deletion requests', () => {
     assert.equal(await stateOf(), 'rejected');
   });
 
-  it('stand without the mark when it cannot be set, and say so', async () => {
+  it('remain valid and report it when the guest cannot be tagged', async () => {
     cluster.onWrite = () => Promise.reject(new HttpFailure('forbidden', 'pve1', 'Permission check failed'));
     assert.equal((await service.deletions.request(cluster, mira, wish)).tagged, 0);
   });
 
-  describe('are compared with the live guest before anything is destroyed', () => {
+  describe('when compared with the live guest', () => {
     const changes: readonly (readonly [string, () => void, string])[] = [
       ['is gone', () => cluster.change(105, null), 'guest_gone'],
       [
@@ -410,7 +413,7 @@ describe('deletion requests', () => {
         'guest_replaced',
       ],
       [
-        'is of another kind',
+        'has another guest type',
         () => {
           cluster.change(105, { type: 'lxc' });
           cluster.setConfig('pve1', 'lxc', 105, { hostname: 'db-01' });
@@ -443,7 +446,7 @@ describe('deletion requests', () => {
       ],
     ];
     for (const [what, change, reason] of changes)
-      it(`and refused when it ${what}`, async () => {
+      it(`are not executed when it ${what}`, async () => {
         await approved();
         change();
         await refused(service.executor.execute(1, tom, target), 409, reason);
@@ -455,10 +458,10 @@ describe('deletion requests', () => {
       ['another name', () => configure({ name: 'payroll-prod' }), ['name']],
       ['another size', () => configure({ cores: 8, memory: '16384' }), ['cores', 'memory']],
       ['another disk', () => configure({ scsi1: 'local-lvm:vm-105-disk-1,size=1T' }), ['scsi1']],
-      ['another place in HA', () => cluster.set('/cluster/ha/rules', []), ['HA']],
+      ['other HA rules', () => cluster.set('/cluster/ha/rules', []), ['HA']],
     ];
     for (const [what, change, parts] of since)
-      it(`and not approved with ${what} than the guest that was asked for`, async () => {
+      it(`are not approved when it has ${what}`, async () => {
         await service.deletions.request(cluster, mira, wish);
         change();
         const compared = await service.deletions.compare(1);
@@ -470,7 +473,7 @@ describe('deletion requests', () => {
         await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
       });
 
-    it('and approved with other notes and tags, which say nothing about what would be lost', async () => {
+    it('are approved when only its notes and tags differ', async () => {
       await service.deletions.request(cluster, mira, wish);
       configure({ description: 'goes on Friday', tags: 'prod;db;proxbox-pending-deletion;friday' });
       const compared = await service.deletions.compare(1);
@@ -478,7 +481,7 @@ describe('deletion requests', () => {
       assert.equal((await service.deletions.approve(1, tom, target)).state, 'approved');
     });
 
-    it('and refused when the cluster does not answer', async () => {
+    it('are blocked when the cluster does not respond', async () => {
       await approved();
       cluster.set('/cluster/status', new HttpFailure('timeout', 'pve1', 'no answer'));
       await refused(service.executor.execute(1, tom, target), 502, 'cluster_unreachable');
@@ -486,7 +489,7 @@ describe('deletion requests', () => {
     });
   });
 
-  it('are executed once, however many ask at the same time from however many processes', async () => {
+  it('are executed once despite concurrent calls from several processes', async () => {
     await approved();
     const other = startProcess('two');
     const results = await Promise.allSettled([
@@ -498,7 +501,7 @@ describe('deletion requests', () => {
     assert.deepEqual(cluster.destroys, ['/nodes/pve1/qemu/105?purge=1']);
   });
 
-  it('destroy nothing when the journal cannot be written', async () => {
+  it('destroy nothing when the audit log cannot be written', async () => {
     await approved();
     journal.fail();
     await refused(service.executor.execute(1, tom, target), 503, 'journal_unavailable');
@@ -506,10 +509,10 @@ describe('deletion requests', () => {
     assert.equal(await stateOf(), 'approved');
   });
 
-  describe('that Proxmox refuses', () => {
+  describe('when Proxmox rejects the destroy', () => {
     const isLocked = () =>
       Promise.reject(new HttpFailure('httpError', 'pve1', 'VM is locked', { httpStatus: 500 }));
-    /** Gives an order that Proxmox refuses, at once or in its task. */
+    /** Executes a request that Proxmox rejects, either in its response or in its task. */
     const refusedBy = async (what: 'answer' | 'task'): Promise<void> => {
       const take = cluster.onDestroy;
       if (what === 'answer') cluster.onDestroy = isLocked;
@@ -522,17 +525,20 @@ describe('deletion requests', () => {
     };
 
     for (const what of ['answer', 'task'] as const)
-      it(`in its ${what} stay approved with the reason, and are ordered again by somebody alone`, async () => {
+      it(`stay approved with the reason until a user executes them again (error in the ${what})`, async () => {
         await approved();
         await refusedBy(what);
         const record = await store.deletions.find(1);
         assert.deepEqual([record?.state, record?.authorizer, record?.executed_by], ['approved', 'tom', null]);
-        assert.match(record?.error ?? '', /VM is locked.*othing was destroyed/);
+        assert.match(
+          record?.error ?? '',
+          patternSequence(/VM is locked/, messagePattern(approvedActionMessages.notDeleted)),
+        );
         assert.ok(journal.lines.includes('tom deletion_request_execute qemu/105 failed'));
         await clock.advance(60 * 60_000);
         await service.keeper.round();
         await clock.advance(5_000);
-        assert.equal(cluster.destroys.length, 1, 'nothing is ordered by itself');
+        assert.equal(cluster.destroys.length, 1, 'nothing is sent automatically');
         await refused(
           service.executor.execute(1, actorNamed('anna', ['view']), target),
           403,
@@ -546,7 +552,7 @@ describe('deletion requests', () => {
         assert.deepEqual([await stateOf(), cluster.destroys.length], ['succeeded', 2]);
       });
 
-    it('are not ordered again for a guest that has changed since', async () => {
+    it('cannot be executed again after the guest has changed', async () => {
       await approved();
       await refusedBy('task');
       configure({ scsi1: 'ceph:vm-105-disk-1,size=1T' });
@@ -554,7 +560,7 @@ describe('deletion requests', () => {
       assert.equal(cluster.destroys.length, 1);
     });
 
-    it('do not take the task of the order before for that of the new one', async () => {
+    it('do not mistake the task of the previous attempt for the new one', async () => {
       await approved();
       await refusedBy('task');
       assert.equal((await store.deletions.find(1))?.upid, upid, 'its log can be read');
@@ -566,13 +572,13 @@ describe('deletion requests', () => {
     });
   });
 
-  describe('whose answer is lost', () => {
+  describe('when the response is lost', () => {
     beforeEach(async () => {
       await approved();
       cluster.onDestroy = () => Promise.reject(lost());
     });
 
-    it('are followed by their task when there is one', async () => {
+    it('follow the task if there is one', async () => {
       cluster.tasksStartWithNextCall = true;
       cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmdestroy', starttime: clock.now() / 1000 }]);
       assert.equal((await service.executor.execute(1, tom, target)).upid, null);
@@ -582,23 +588,23 @@ describe('deletion requests', () => {
       assert.equal((await store.deletions.find(1))?.upid, upid);
     });
 
-    it('stay approved, when after a while there is no task and the guest is still there', async () => {
+    it('stay approved when no task appears and the guest still exists', async () => {
       await service.executor.execute(1, tom, target);
       await clock.advance(9 * 60_000);
-      assert.equal(await stateOf(), 'executing', 'Proxmox may still be about to begin');
+      assert.equal(await stateOf(), 'executing', 'Proxmox may still start the task');
       await clock.advance(60_000);
       assert.equal(await stateOf(), 'approved');
-      assert.equal(cluster.destroys.length, 1, 'and are not sent again');
+      assert.equal(cluster.destroys.length, 1, 'the call is not repeated');
     });
 
-    it('count as done when the guest is gone', async () => {
+    it('succeed when the guest no longer exists', async () => {
       await service.executor.execute(1, tom, target);
       cluster.change(105, null);
       await clock.advance(3_000);
       assert.equal(await stateOf(), 'succeeded');
     });
 
-    it('wait for a cluster that does not answer, without ever calling it done', async () => {
+    it('wait for an unreachable cluster without reporting success', async () => {
       cluster.set('/nodes/pve1/tasks', lost());
       await service.executor.execute(1, tom, target);
       cluster.set('/cluster/nextid?vmid=105', lost());
@@ -611,10 +617,10 @@ describe('deletion requests', () => {
     });
   });
 
-  it('are taken up by another process when the one at work dies', async () => {
+  it('are recovered by another process when their owner dies', async () => {
     await approved();
     await service.executor.execute(1, tom, target);
-    // The first process dies without a word: its timers never fire again.
+    // The first process dies silently: its timers never fire again.
     clock = new FakeClock(clock.now() + 31_000);
     taskEnds('OK');
     const other = startProcess('two');
@@ -625,7 +631,7 @@ describe('deletion requests', () => {
     assert.ok(journal.lines.includes('tom deletion_request_execute qemu/105 succeeded'));
   });
 
-  it('end with the process that follows them, and are taken up after the next start', async () => {
+  it('are released at shutdown and recovered after the next start', async () => {
     await approved();
     await service.executor.execute(1, tom, target);
     const ending = service.dispose();

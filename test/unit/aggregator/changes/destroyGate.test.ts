@@ -18,7 +18,7 @@ const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
     text: readFileSync(path.join(root, file), 'utf8'),
   }));
 
-/** Files whose code, without comments, matches. */
+/** Returns the source files whose code, without comments, matches the pattern. */
 function filesWith(pattern: RegExp, among = (file: string): boolean => file !== ''): string[] {
   return files
     .filter(({ file, text }) => among(file) && pattern.test(text.replace(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, '')))
@@ -26,14 +26,14 @@ function filesWith(pattern: RegExp, among = (file: string): boolean => file !== 
     .sort();
 }
 
-/** Whether a destroy could be sent from here: it needs the symbol that names the method. */
+/** Matches code that could send a destroy, which requires the symbol that names the method. */
 const canSend = /\bsendDestroy\b/;
-/** Ways to a symbol without naming it. */
+/** Matches ways to obtain a symbol without naming it. */
 const findsSymbols = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
 const passesOn = ['aggregator/createReaders.ts', 'aggregator/collect/endpointSet.ts', 'pve/pveClient.ts'];
 
-describe('the way to destroy', () => {
-  it('is taken by exactly two modules, and by one that removes snapshots and ends tasks', () => {
+describe('the ability to destroy a guest', () => {
+  it('is limited to two modules, plus one that deletes snapshots and stops tasks', () => {
     assert.deepEqual(
       filesWith(canSend).filter((file) => !passesOn.includes(file)),
       [
@@ -44,19 +44,19 @@ describe('the way to destroy', () => {
     );
   });
 
-  it('is not among what verbs on guests may send', () => {
+  it('is not among the calls that guest operations may send', () => {
     const calls = Object.values(guestVerbs).map(({ call }: GuestVerbDeclaration) => {
       const { path, parameters = [], isRemoval } = call;
       const paths = typeof path === 'string' ? path : Object.values(path).join(' ');
       return [isRemoval === true ? 'removes' : '', paths, ...parameters].join(' ').trim();
     });
-    // Whoever adds a verb looks here whether what it sends may destroy, overwrite or turn back a guest.
+    // When you add an operation, check here that its call cannot destroy, overwrite or roll back a guest.
     assert.deepEqual(calls.sort(), [
       'removes {guest}/snapshot/{name}',
       '{guest}/clone newid name hostname full',
       '{guest}/config revert',
       '{guest}/migrate target online restart with-local-disks',
-      // Deletes the original of what it has copied.
+      // Deletes the source disk after copying it.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
       '{guest}/snapshot snapname description vmstate',
       ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map((verb) => `{guest}/status/${verb}`),
@@ -71,10 +71,10 @@ describe('the way to destroy', () => {
       ['/nodes/pve1/qemu/105/snapshot/a/rollback', {}],
       ['/nodes/pve1/qemu/105/clone/../config', {}],
     ] as const)
-      assert.throws(() => sendVerb(cluster, { path, params }), /refused before Proxmox got it/, path);
+      assert.throws(() => sendVerb(cluster, { path, params }), /not on the allowlist/, path);
   });
 
-  it('does not let verbs remove a guest', () => {
+  it('is not available through the DELETE requests of operations', () => {
     const cluster = new FakeCluster();
     for (const path of [
       '/nodes/pve1/qemu/105',
@@ -84,11 +84,11 @@ describe('the way to destroy', () => {
       '/cluster/ha/rules/a/b',
       '/nodes/pve1/storage/local/content/x',
     ])
-      assert.throws(() => sendRemoval(cluster, path), /refused before Proxmox got it/, path);
+      assert.throws(() => sendRemoval(cluster, path), /not on the allowlist/, path);
     assert.deepEqual(cluster.destroys, []);
   });
 
-  it('has no other entrance: what passes a destroy on has it under its symbol alone', () => {
+  it('is exposed only under its symbol', () => {
     const endpoints = new EndpointSet(
       [
         {
@@ -114,9 +114,9 @@ describe('the way to destroy', () => {
     assert.deepEqual(filesWith(findsSymbols), []);
   });
 
-  it('has no side road: only the client and what chooses its endpoint pass a destroy on', () => {
+  it('is passed on only by the client and its endpoint selection', () => {
     for (const file of passesOn) assert.ok(filesWith(canSend).includes(file), file);
-    // Whoever could destroy otherwise has to name the type or the method of Proxmox's HTTP interface.
+    // Any other route to a destroy would have to name this type or the HTTP method.
     assert.deepEqual(filesWith(/\bPve(Destroyer|Endpoint)\b/), [
       'aggregator/changes/intentCluster.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
@@ -130,7 +130,7 @@ describe('the way to destroy', () => {
     assert.deepEqual(filesWith(/['"`]DELETE['"`]/, talksToProxmox), ['pve/pveClient.ts']);
   });
 
-  it('finds a third destroyer, however it is written', () => {
+  it('is detected in another module, however it is imported', () => {
     for (const text of [
       `readers[0]?.endpoints[sendDestroy]('/nodes/pve1/qemu/100')`,
       `const { [sendDestroy]: away } = clusters[0].destroyer; away('/x')`,
@@ -141,7 +141,7 @@ describe('the way to destroy', () => {
       assert.match(text, findsSymbols);
   });
 
-  it('is entered from the executor of approved requests alone, by way of the action that needs approval', () => {
+  it('is reached only from the executor of approved requests', () => {
     assert.deepEqual(filesWith(/\bdestroy(Qemu|Lxc)\b|\bsendRollback\b/), [
       'aggregator/changes/approvals/actions/destroyGuest.ts',
       'aggregator/changes/approvals/actions/rollBackGuest.ts',
@@ -169,7 +169,7 @@ describe('the way to destroy', () => {
     );
   });
 
-  it('is not to be had over a change: one module sends those with the parameters that it lists, one does so for verbs, and one turns guests back', () => {
+  it('is not available through writes, which only three modules send', () => {
     assert.deepEqual(
       filesWith(/(?<!\braw)\.\s*write\s*\(|['"`]write['"`]/, (file) =>
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
@@ -184,8 +184,8 @@ describe('the way to destroy', () => {
     );
   });
 
-  it('is not to be had over Proxmox parameters that overwrite or remove a guest', () => {
-    // Restoring with force replaces the guest of that number; forced stops pull a running one down.
+  it('is not available through Proxmox parameters that overwrite or remove a guest', () => {
+    // A forced restore replaces the guest with that VMID, and a forced stop kills a running one.
     assert.deepEqual(
       filesWith(/\b(force|archive|skiplock|overruleShutdown)\b\s*[:=]/, (file) =>
         file.startsWith('aggregator/changes/'),

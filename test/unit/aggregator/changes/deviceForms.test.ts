@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { deviceOptionMessages } from '../../../../src/aggregator/changes/guest/deviceOptionMessages.ts';
 import { optionForms } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
+import { guestSettingMessages } from '../../../../src/aggregator/changes/guest/guestSettingMessages.ts';
 import { isPublicKey } from '../../../../src/aggregator/changes/guest/publicKey.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { publicKey } from '../../../support/publicKey.ts';
 import { itWith, referenceData } from '../../../support/referenceData.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
@@ -17,7 +21,7 @@ interface Option {
   readonly maximum?: number;
   readonly 'x-pve-alias'?: string;
 }
-/** What the schema says of a configuration. */
+/** The part of the API schema that describes a configuration. */
 interface Body {
   readonly schema: {
     readonly properties: Readonly<
@@ -26,7 +30,7 @@ interface Body {
   };
 }
 
-describe('the form of disks, cards and addresses', () => {
+describe('the validation of disks, network interfaces and addresses', () => {
   const planned = async (kind: Kind, payload: object) => {
     const cluster = new FakeCluster();
     const made =
@@ -53,58 +57,128 @@ describe('the form of disks, cards and addresses', () => {
 
   const refused: readonly (readonly [string, Kind, object, RegExp])[] = [
     [
-      'a model that is none',
+      'an unknown model',
       'qemu',
       card({ model: 'fast' }),
-      /model=fast does not fit. model is one of e1000|virtio/,
+      messagePattern(guestSettingMessages.invalidOption, {
+        text: 'model=fast',
+        option: 'model',
+        expected: messagePattern(deviceOptionMessages.oneOf, { values: /virtio, e1000.*/ }),
+      }),
     ],
-    ['a broken MAC address', 'qemu', card({ macaddr: 'BC:24:11:00:01' }), /MAC address/],
-    ['a MAC address of many', 'qemu', card({ virtio: 'BD:24:11:00:00:01' }), /MAC address of one card/],
     [
-      'a MAC address of a container that is none',
+      'a broken MAC address',
+      'qemu',
+      card({ macaddr: 'BC:24:11:00:01' }),
+      messagePattern(deviceOptionMessages.macAddress),
+    ],
+    [
+      'a multicast MAC address',
+      'qemu',
+      card({ virtio: 'BD:24:11:00:00:01' }),
+      messagePattern(deviceOptionMessages.macAddress),
+    ],
+    [
+      'an invalid MAC address for a container',
       'lxc',
       card({ hwaddr: 'BC-24-11-00-00-01' }),
-      /MAC address/,
+      messagePattern(deviceOptionMessages.macAddress),
     ],
-    ['two models', 'qemu', card({ model: 'virtio', e1000: 'BC:24:11:00:00:01' }), /model is given twice/],
-    ['VLAN 0', 'lxc', card({ tag: 0 }), /tag is a whole number from 1 to 4094/],
-    ['a large MTU', 'qemu', card({ mtu: 100_000 }), /mtu/],
-    ['a name with a blank', 'lxc', card({ name: 'eth 0' }), /name such as eth0/],
-    ['an empty option', 'qemu', { nics: [{ value: 'virtio,bridge=vmbr0,tag=' }] }, /tag is empty/],
-    ['a cache that is none', 'qemu', disk({ cache: 'fast' }), /cache is one of none, writethrough/],
-    ['an option of another bus', 'qemu', disk({ ssd: true }, 'virtio1'), /virtio1 has no option ssd/],
-    ['a volume without a place', 'lxc', disk({}, 'mp0'), /mounted in the container, as mp=/],
-    ['an empty drive that is a disk', 'qemu', { disks: [{ key: 'ide0', value: 'none' }] }, /none/],
-    ['a new disk as CD', 'qemu', disk({ media: 'cdrom' }), /no CD drive/],
     [
-      'a DNS server that is none',
+      'two models',
+      'qemu',
+      card({ model: 'virtio', e1000: 'BC:24:11:00:00:01' }),
+      messagePattern(guestSettingMessages.duplicateOption, { option: 'model' }),
+    ],
+    [
+      'VLAN 0',
+      'lxc',
+      card({ tag: 0 }),
+      messagePattern(guestSettingMessages.invalidOption, {
+        option: 'tag',
+        expected: deviceOptionMessages.integerBetween({ min: 1, max: 4094 }),
+      }),
+    ],
+    ['a large MTU', 'qemu', card({ mtu: 100_000 }), /mtu/],
+    [
+      'a name with a space',
+      'lxc',
+      card({ name: 'eth 0' }),
+      messagePattern(deviceOptionMessages.interfaceName),
+    ],
+    [
+      'an empty option',
+      'qemu',
+      { nics: [{ value: 'virtio,bridge=vmbr0,tag=' }] },
+      messagePattern(guestSettingMessages.emptyOption, { option: 'tag' }),
+    ],
+    [
+      'an unknown cache mode',
+      'qemu',
+      disk({ cache: 'fast' }),
+      messagePattern(guestSettingMessages.invalidOption, {
+        option: 'cache',
+        expected: messagePattern(deviceOptionMessages.oneOf, { values: /none, writethrough.*/ }),
+      }),
+    ],
+    [
+      'an option of another bus',
+      'qemu',
+      disk({ ssd: true }, 'virtio1'),
+      messagePattern(guestSettingMessages.unknownOption, { key: 'virtio1', option: 'ssd' }),
+    ],
+    [
+      'a volume without a mount path',
+      'lxc',
+      disk({}, 'mp0'),
+      messagePattern(planFindingMessages.mountPathMissing),
+    ],
+    ['an empty drive that is a disk', 'qemu', { disks: [{ key: 'ide0', value: 'none' }] }, /none/],
+    [
+      'a new disk as CD',
+      'qemu',
+      disk({ media: 'cdrom' }),
+      messagePattern(planFindingMessages.newDiskAsCdrom),
+    ],
+    [
+      'an invalid DNS server',
       'qemu',
       { cloud_init: { dns_servers: ['10.0.0.533'] } },
-      /no address of a DNS/,
+      messagePattern(guestSettingMessages.invalidDnsServer),
     ],
     [
       'half a public key',
       'qemu',
       { cloud_init: { ssh_keys: [publicKey.slice(0, 40).concat(' me')] } },
-      /key 1 is not whole/,
+      messagePattern(guestSettingMessages.incompletePublicKey, { position: 1 }),
     ],
     [
       'half a public key in a container',
       'lxc',
       { cloud_init: { ssh_keys: ['ssh-rsa AAAA me'] } },
-      /key 1 is not whole/,
+      messagePattern(guestSettingMessages.incompletePublicKey, { position: 1 }),
     ],
-    ['a short prefix', 'qemu', { cloud_init: { network: { ip: '10.0.0.5/7' } } }, /with prefix/],
-    ['an address with an interface', 'lxc', card({ ip6: 'fe80::1%eth0/64' }), /with prefix/],
     [
-      'two cards of one name',
+      'a short prefix',
+      'qemu',
+      { cloud_init: { network: { ip: '10.0.0.5/7' } } },
+      messagePattern(guestSettingMessages.invalidAddress),
+    ],
+    [
+      'an address with an interface',
+      'lxc',
+      card({ ip6: 'fe80::1%eth0/64' }),
+      messagePattern(guestSettingMessages.invalidAddress),
+    ],
+    [
+      'two interfaces with the same name',
       'lxc',
       { nics: [{ bridge: 'vmbr0', name: 'eth1' }, { bridge: 'vmbr0' }] },
-      /both called eth1/,
+      messagePattern(guestSettingMessages.duplicateInterfaceName, { name: 'eth1' }),
     ],
   ];
   for (const [what, kind, payload, message] of refused)
-    it(`blocks ${what}, which Proxmox or the guest would refuse`, async () => {
+    it(`blocks ${what}`, async () => {
       const { verdict, findings } = await planned(kind, payload);
       assert.equal(verdict, 'blocked');
       assert.ok(
@@ -113,7 +187,7 @@ describe('the form of disks, cards and addresses', () => {
       );
     });
 
-  it('gives the card of a container the name that Proxmox asks for', async () => {
+  it("gives a container's interface the name that Proxmox requires", async () => {
     const { verdict, calls } = await planned('lxc', {
       nics: [{ bridge: 'vmbr0' }, { bridge: 'vmbr0', name: 'lan' }],
     });
@@ -125,7 +199,7 @@ describe('the form of disks, cards and addresses', () => {
     );
   });
 
-  it('warns of a DNS server by name, which Proxmox takes', async () => {
+  it('warns about a DNS server given by name, which Proxmox accepts', async () => {
     const { reason } = await planned('qemu', {
       cloud_init: { dns_servers: ['dns.example.org'] },
       ...disk({}, 'scsi0'),
@@ -133,7 +207,7 @@ describe('the form of disks, cards and addresses', () => {
     assert.equal(reason, 'dns_server_by_name');
   });
 
-  it('tells whole public keys from pieces', () => {
+  it('distinguishes complete public keys from truncated ones', () => {
     assert.ok(isPublicKey(publicKey));
     assert.ok(isPublicKey(`${publicKey} and a comment`));
     for (const line of [
@@ -172,7 +246,7 @@ describe('the form of disks, cards and addresses', () => {
         if (reported === undefined) continue;
         for (const [name, form] of Object.entries(optionForms(kind, key))) {
           const { type, enum: words, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
-          // These came after 9.1.
+          // Added after Proxmox VE 9.1.
           if (name === 'ms-cert') continue;
           seen += 1;
           const samples: [string, boolean][] = [

@@ -33,9 +33,9 @@ describe('the disks of a plan', () => {
   const disk = (value: string, rest: object = {}) => ({ disks: [{ key: 'scsi1', value, ...rest }] });
 
   const refusals: readonly (readonly [string, Kind, object, string])[] = [
-    ['a storage that is not there', 'qemu', disk('nosuch:32'), 'storage_unknown'],
-    ['a storage without room', 'qemu', disk('ceph:999999'), 'storage_full'],
-    ['a storage for other things', 'qemu', disk('local:8'), 'storage_content'],
+    ['a missing storage', 'qemu', disk('nosuch:32'), 'storage_unknown'],
+    ['a storage without enough space', 'qemu', disk('ceph:999999'), 'storage_full'],
+    ['a storage for other content', 'qemu', disk('local:8'), 'storage_content'],
     ['no storage', 'qemu', { disks: [{ key: 'scsi1', size_gib: 8 }] }, 'disk_without_storage'],
     ['no storage for the first disk', 'qemu', { disk_gb: 8 }, 'disk_without_storage'],
     ['no size', 'qemu', { disks: [{ key: 'scsi1', storage: 'ceph' }] }, 'disk_without_size'],
@@ -45,7 +45,7 @@ describe('the disks of a plan', () => {
       { disks: [{ key: 'scsi1', storage: 'ceph', size: 'big' }] },
       'disk_without_size',
     ],
-    ['no size but zero', 'qemu', disk('ceph:0'), 'disk_without_size'],
+    ['a size of zero', 'qemu', disk('ceph:0'), 'disk_without_size'],
     ['options alone', 'qemu', { disks: [{ key: 'scsi1', discard: 'on' }] }, 'disk_without_volume'],
     ['nothing', 'qemu', { disks: [{ key: 'scsi1' }] }, 'disk_without_volume'],
     ['a size beside the volume', 'qemu', disk('ceph:8,size=640G'), 'disk_size_misplaced'],
@@ -65,30 +65,30 @@ describe('the disks of a plan', () => {
     ['a device of the node', 'qemu', disk('/dev/sda'), 'volume_not_offered'],
     ['an image as a disk', 'qemu', disk('local:iso/debian-13.iso'), 'volume_not_offered'],
     [
-      'an image that is not there',
+      'a missing ISO image',
       'qemu',
       { disks: [{ key: 'ide2', value: 'local:iso/none.iso,media=cdrom' }] },
       'iso_missing',
     ],
     [
-      'a cloud-init drive nowhere',
+      'a cloud-init drive on a missing storage',
       'qemu',
       { disks: [{ key: 'ide0', value: 'nosuch:cloudinit' }] },
       'storage_unknown',
     ],
-    ['a root volume nowhere', 'lxc', { rootfs: 'nosuch:9999999' }, 'storage_unknown'],
-    ['a root volume without room', 'lxc', { rootfs: 'ceph:41' }, 'storage_full'],
+    ['a root volume on a missing storage', 'lxc', { rootfs: 'nosuch:9999999' }, 'storage_unknown'],
+    ['a root volume that does not fit', 'lxc', { rootfs: 'ceph:41' }, 'storage_full'],
     [
       'its own volumes without a root volume',
       'lxc',
       { storage: 'ceph', disks: [{ value: 'ceph:8,mp=/srv' }] },
       'rootfs_missing',
     ],
-    ['a root volume that nobody placed', 'lxc', {}, 'storage_content'],
+    ['a root volume without a storage', 'lxc', {}, 'storage_content'],
     ['a folder of the node', 'lxc', { disks: [{ value: '/etc,mp=/mnt' }] }, 'volume_not_offered'],
   ];
   for (const [what, kind, payload, code] of refusals)
-    it(`are not made of ${what}`, async () => {
+    it(`are blocked with ${what}`, async () => {
       const verdict = await planned('create', kind, payload);
       assert.deepEqual([verdict.verdict, verdict.reason], ['blocked', code], verdict.message ?? '');
       if (kind === 'lxc' || 'disk_gb' in payload) return;
@@ -96,7 +96,7 @@ describe('the disks of a plan', () => {
       assert.deepEqual([added.verdict, added.reason], ['blocked', code], added.message ?? '');
     });
 
-  it('are made in each documented form', async () => {
+  it('can be created in each documented syntax', async () => {
     for (const payload of [
       disk('ceph:8'),
       disk('ceph:8,discard=on,ssd=1'),
@@ -115,7 +115,7 @@ describe('the disks of a plan', () => {
       assert.equal((await planned('create', 'lxc', payload)).verdict, 'permitted', JSON.stringify(payload));
   });
 
-  it('count the room of every form', async () => {
+  it('count toward storage space in every syntax', async () => {
     const verdict = await planned('create', 'qemu', {
       disks: [
         { key: 'scsi0', value: 'ceph:30' },
@@ -127,8 +127,8 @@ describe('the disks of a plan', () => {
 
   const kept: readonly (readonly [string, object, string])[] = [
     ['moved', { key: 'scsi0', value: 'ceph:32' }, 'disk_move_not_offered'],
-    ['made smaller', { key: 'scsi0', size_gib: 16 }, 'disk_cannot_shrink'],
-    ['made as large as a slip of the keyboard', { key: 'scsi0', size: '34359738368' }, 'disk_too_large'],
+    ['shrunk', { key: 'scsi0', size_gib: 16 }, 'disk_cannot_shrink'],
+    ['resized to a size given in bytes', { key: 'scsi0', size: '34359738368' }, 'disk_too_large'],
     [
       'grown by its option',
       { key: 'scsi0', value: 'local-lvm:vm-105-disk-0,size=640G' },
@@ -142,7 +142,7 @@ describe('the disks of a plan', () => {
     ['made a cloud-init drive', { key: 'scsi0', value: 'local-lvm:cloudinit' }, 'disk_move_not_offered'],
   ];
   for (const [what, entry, code] of kept)
-    it(`that exist are not ${what}`, async () => {
+    it(`cannot be ${what} if they already exist`, async () => {
       const verdict = await planned('update', 'qemu', { disks: [entry] });
       assert.deepEqual(
         [verdict.verdict, verdict.reason, verdict.no_change],
@@ -151,7 +151,7 @@ describe('the disks of a plan', () => {
       );
     });
 
-  it('that exist grow, also while the guest runs, by a call of their own', async () => {
+  it('are resized with a separate call, even while the guest runs', async () => {
     const path = '/nodes/pve1/qemu/105/resize';
     const params = { disk: 'scsi0', size: '64G' };
     const standing = { scsi0: 'local-lvm:vm-105-disk-0,size=32G' };
@@ -176,7 +176,7 @@ describe('the disks of a plan', () => {
     );
   });
 
-  it('that exist are no change when they are named as they are', async () => {
+  it('are unchanged when they match the existing disks', async () => {
     for (const entry of [
       { key: 'scsi0', value: 'local-lvm:vm-105-disk-0,size=32G' },
       { key: 'scsi0', value: 'local-lvm:32' },
@@ -190,19 +190,19 @@ describe('the disks of a plan', () => {
       );
   });
 
-  it('that exist do not grow in a format that Proxmox cannot make larger', async () => {
+  it('are not resized in a format that Proxmox cannot resize', async () => {
     cluster.setConfig('pve1', 'qemu', 105, { scsi0: 'nas:105/vm-105-disk-0.vmdk,size=32G', digest: 'd' });
     const { reason } = await planned('update', 'qemu', { disks: [{ key: 'scsi0', size_gib: 64 }] });
     assert.equal(reason, 'disk_format_fixed');
   });
 
-  it('have one cloud-init drive among them', async () => {
+  it('may include only one cloud-init drive', async () => {
     const drive = (key: string) => ({ key, value: 'local-lvm:cloudinit' });
     const made = await planned('create', 'qemu', { disks: [drive('ide0'), drive('ide2')] });
     assert.equal(made.reason, 'cloud_init_drive_twice');
   });
 
-  it('name each thing once', async () => {
+  it('may specify each option only once', async () => {
     for (const entry of [
       { key: 'scsi1', slot: 'scsi2', value: 'ceph:1' },
       { key: 'scsi1', value: 'ceph:1', config: 'ceph:2' },

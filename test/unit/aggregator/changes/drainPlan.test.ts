@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
+import { migrationCheckMessages } from '../../../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { FakeCluster } from './fakeCluster.ts';
 
-describe('the plan of a drain', () => {
+describe('a drain plan', () => {
   const free = { local_disks: [], local_resources: [] };
   const silent = new HttpFailure('httpError', 'pve1:8006', 'no answer', { httpStatus: 500 });
   const three = () => {
@@ -18,7 +20,7 @@ describe('the plan of a drain', () => {
   const verbs = (plan: Awaited<ReturnType<typeof planDrain>>) =>
     plan?.steps.map(({ vmid, verb, target }) => [vmid, verb, target]);
 
-  it('reads the cluster once, and asks for each guest only where it may go', async () => {
+  it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });
     const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
@@ -27,13 +29,16 @@ describe('the plan of a drain', () => {
       [106, 'migrate', 'pve2'],
       [107, 'shutdown', null],
     ]);
-    assert.match(plan?.steps.at(-1)?.reason ?? '', /uses usb0 of its node/);
+    assert.match(
+      plan?.steps.at(-1)?.reason ?? '',
+      messagePattern(migrationCheckMessages.hostDevices, { devices: 'usb0' }),
+    );
     const asked = cluster.gets.filter((path) => !path.endsWith('/migrate'));
     assert.deepEqual(asked, [...new Set(asked)]);
     assert.equal(cluster.gets.length - asked.length, 3);
   });
 
-  it('avoids a node that lacks the bridge of a guest that HA moves along', async () => {
+  it('avoids a node that lacks the bridge of a guest that HA would also migrate', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/106/migrate', { ...free, 'dependent-ha-resources': ['vm:107'] });
     cluster.set('/nodes/pve1/qemu/107/config', { net0: 'virtio,bridge=vmbr1' });
@@ -44,7 +49,7 @@ describe('the plan of a drain', () => {
     assert.equal(await target(), null);
   });
 
-  it('says a reason once, however many nodes it holds for', async () => {
+  it('states a reason once for all nodes that it applies to', async () => {
     const cluster = three();
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4'];
     cluster.set('/cluster/status', [
@@ -57,10 +62,23 @@ describe('the plan of a drain', () => {
       not_allowed_nodes: { pve2: lacking, pve4: lacking },
     });
     const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
-    assert.equal(plan?.steps.at(-1)?.reason, 'pve2 has no storage fast (the same for pve4); pve3 is offline');
+    assert.equal(
+      plan?.steps.at(-1)?.reason,
+      [
+        migrationCheckMessages.targetsBlocked({
+          node: 'pve2',
+          blocker: migrationCheckMessages.targetLacksStorage({ names: 'fast' }),
+          others: 'pve4',
+        }),
+        migrationCheckMessages.targetBlocked({
+          node: 'pve3',
+          blocker: migrationCheckMessages.targetOffline(),
+        }),
+      ].join(' '),
+    );
   });
 
-  it('shuts nothing down because an answer was lost: it asks again, and then leaves the guest to a person', async () => {
+  it('retries a failed read, then leaves the guest undecided instead of shutting it down', async () => {
     const cluster = three();
     const clock = new FakeClock();
     const path = '/nodes/pve1/qemu/107/migrate';
@@ -83,7 +101,7 @@ describe('the plan of a drain', () => {
     assert.equal(asked() - before, 3);
   });
 
-  it('is refused for a node that is offline, whose guests nobody can move', async () => {
+  it('is rejected for an offline node', async () => {
     await assert.rejects(planDrain(new FakeCluster().api, 'pve3', new FakeClock()), {
       reason: 'node_offline',
       status: 409,

@@ -5,7 +5,7 @@ import type { Clock } from '../../../../src/base/clock.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../../src/pve/pveClient.ts';
 
-/** One write that reached the cluster. */
+/** One write that the fake cluster received. */
 export interface SeenWrite {
   readonly method: string;
   readonly path: string;
@@ -14,10 +14,7 @@ export interface SeenWrite {
 
 const gib = 1024 ** 3;
 
-/**
- * Answers by path, as a Proxmox with three nodes would. Tests change the answers, hold calls back or let them fail to
- * reach the moment they are about.
- */
+/** A fake three-node Proxmox cluster that responds by path. Tests can change responses, delay calls or make them fail. */
 export class FakeCluster implements IntentCluster {
   readonly key = 'lab';
   readonly endpointIds = [1];
@@ -26,11 +23,11 @@ export class FakeCluster implements IntentCluster {
   readonly writes: SeenWrite[] = [];
   readonly destroys: string[] = [];
   readonly gets: string[] = [];
-  /** Guests that exist and that our token may not see. */
+  /** Guests that exist but that the token cannot see. */
   readonly hidden = new Set<number>();
-  /** Whether the tasks that a test has listed are those of the next call, and so are hidden until it arrives. */
+  /** Whether the listed tasks belong to the next call, and stay hidden until it arrives. */
   tasksStartWithNextCall = false;
-  /** What the next writes and destroys do; the last one stays. */
+  /** Handlers for subsequent writes and destroys. */
   onWrite: (write: SeenWrite) => Promise<unknown> = (write) => Promise.resolve(this.take(write));
   onDestroy: (path: string) => Promise<unknown> = () =>
     Promise.resolve('UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:');
@@ -144,7 +141,7 @@ export class FakeCluster implements IntentCluster {
     this.set(`/nodes/${node}/${kind}/${vmid}/config`, config);
   }
 
-  /** Takes the settings of a PUT into the guest's configuration, as Proxmox does for a guest that is off. */
+  /** Applies the settings of a PUT to the guest's configuration, as Proxmox does for a stopped guest. */
   take({ method, path, params }: SeenWrite): null {
     const before = this.answers.get(path);
     if (method === 'PUT' && before !== undefined && !(before instanceof Error)) {
@@ -156,7 +153,7 @@ export class FakeCluster implements IntentCluster {
     return null;
   }
 
-  /** A node whose clock is ahead of the given one by so many seconds. */
+  /** Makes a node report a time that is `aheadS` seconds ahead of the given clock. */
   tellsTime(node: string, clock: Clock, aheadS = 0): void {
     this.set('/nodes', [{ node, status: 'online' }]);
     this.set(`/nodes/${node}/time`, {
@@ -202,7 +199,7 @@ export class FakeCluster implements IntentCluster {
     },
   };
 
-  /** Whether a VMID is taken. Unlike the list of resources, Proxmox answers this with every guest in mind. */
+  /** Responds to a VMID availability check, which, unlike the resource list, considers hidden guests. */
   #number(path: string): unknown {
     const vmid = /^\/cluster\/nextid\?vmid=(\d+)$/.exec(path)?.[1];
     if (vmid === undefined) return undefined;
@@ -212,7 +209,7 @@ export class FakeCluster implements IntentCluster {
       : vmid;
   }
 
-  /** What a guest says of itself, as far as a test did not set it: its configuration, and the state of its row. */
+  /** Returns a guest's default responses, derived from its configuration and its resource row. */
   #guest(path: string): unknown {
     const [, guest = '', vmid, what] =
       /^(\/nodes\/[^/]+\/[a-z]+\/(\d+))\/(pending|status\/current)$/.exec(path) ?? [];
@@ -227,13 +224,13 @@ export class FakeCluster implements IntentCluster {
     return row === undefined ? undefined : { status: row.status, vmid: row.vmid };
   }
 
-  /** Answers set for a path without its query. */
+  /** Returns the response set for a path, ignoring the query. */
   #byPrefix(path: string): unknown {
     return this.answers.get(path.split('?', 1)[0] ?? path);
   }
 }
 
-/** Somebody with the given permissions; everything by default. */
+/** Returns an actor with the given permissions; all permissions by default. */
 export function actorNamed(actor: string, permissions: readonly string[] | 'all' = 'all'): IntentActor {
   const somebody: IntentActor = {
     actor,

@@ -7,7 +7,7 @@ import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 type Kind = 'qemu' | 'lxc';
 type Way = 'make' | 'clone' | 'update';
 
-/** What each field would be, other than it is. */
+/** A value for each field that differs from the current one. */
 const wanted: Readonly<Record<string, unknown>> = {
   name: 'other-name',
   hostname: 'other-name',
@@ -81,7 +81,7 @@ describe('the fields of a plan', () => {
     return { ...change.verdict, calls: JSON.stringify(change.prepared.calls) };
   };
 
-  it('are all tried here', () => {
+  it('are all covered by this test', () => {
     assert.deepEqual(
       [...Object.keys(wanted), 'vmid', 'node'].sort(),
       Object.keys(guestPayloadSchema.shape).sort(),
@@ -90,18 +90,18 @@ describe('the fields of a plan', () => {
 
   for (const kind of ['qemu', 'lxc'] as const)
     for (const way of ['make', 'clone', 'update'] as const)
-      it(`of a ${kind} to ${way} change a call, or are blocked by name`, async () => {
+      it(`either change a call or are blocked by name (${way}, ${kind})`, async () => {
         const { calls: before } = await planned(kind, way, {});
         for (const [field, sample] of Object.entries(wanted)) {
           const value = field === 'disks' && kind === 'qemu' ? [{ key: 'scsi1', value: 'ceph:1' }] : sample;
-          // These three are what the bare payload says already, or what Proxmox does by itself.
+          // These values are already in the base payload, or are Proxmox's default.
           if (field in base[kind][way] || (field === 'unprivileged' && kind === 'lxc' && way === 'make'))
             continue;
           const verdict = await planned(kind, way, { [field]: value });
           if (verdict.verdict === 'blocked') {
             assert.match(verdict.message ?? '', /\w/);
             assert.notEqual(verdict.no_change, true, field);
-          } else assert.notEqual(verdict.calls, before, `${field} is passed over`);
+          } else assert.notEqual(verdict.calls, before, `${field} is ignored`);
         }
       });
 
@@ -133,7 +133,7 @@ describe('the fields of a plan', () => {
     ['lxc', 'make', { storage: 'ceph', rootfs: 'ceph:8', disk_gb: 9 }, 'disk_gb'],
   ];
   for (const [kind, way, payload, field] of ignored)
-    it(`are blocked where they have no effect: ${JSON.stringify(payload)} of a ${kind} to ${way}`, async () => {
+    it(`are blocked when they have no effect: ${JSON.stringify(payload)} (${way}, ${kind})`, async () => {
       const verdict = await planned(kind, way, payload);
       assert.equal(verdict.verdict, 'blocked');
       assert.ok(
@@ -142,13 +142,13 @@ describe('the fields of a plan', () => {
       );
     });
 
-  it('need a storage for a size, and compare a size with the disk that is there', async () => {
+  it('require a storage for a new size, and compare a size with an existing disk', async () => {
     assert.equal((await planned('lxc', 'make', { disk_gb: 8 })).reason, 'disk_without_storage');
     assert.equal((await planned('qemu', 'update', { disk_gb: 16 })).reason, 'disk_cannot_shrink');
     assert.equal((await planned('qemu', 'update', { disk_gb: 32 })).no_change, true);
   });
 
-  it('take a host name for the name of a virtual machine', async () => {
+  it('accept hostname as the name of a VM', async () => {
     const verdict = await planned('qemu', 'make', { name: undefined, hostname: 'web-9' });
     assert.equal(verdict.verdict, 'permitted');
     assert.match(verdict.calls, /"name":"web-9"/);

@@ -1,37 +1,38 @@
 import assert from 'node:assert/strict';
 import { followTask } from '../../../../src/aggregator/changes/tasks/followTask.ts';
 import { taskProgress } from '../../../../src/aggregator/changes/tasks/taskLog.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 
-describe('the end of a task', () => {
+describe('the result of a task', () => {
   const endOf = (exitstatus: string | null | undefined) =>
     followTask(
       {
         get: async () => ({ status: 'stopped', ...(exitstatus === undefined ? {} : { exitstatus }) }),
-        write: () => Promise.reject(new Error('following writes nothing')),
+        write: () => Promise.reject(new Error('following a task must not write')),
       },
       upid,
       { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
     );
 
-  it('is good with OK and with warnings', async () => {
+  it('is a success for OK and for warnings', async () => {
     assert.deepEqual(await endOf('OK'), { state: 'ok', warnings: 0 });
     assert.deepEqual(await endOf('WARNINGS: 2'), { state: 'ok', warnings: 2 });
   });
 
-  it('is not known where the worker died, which Proxmox itself reports as no status or an unexpected one', async () => {
+  it('is abandoned when Proxmox reports no status or an unexpected one', async () => {
     for (const none of [undefined, null, 'unexpected status'])
-      assert.deepEqual(await endOf(none), { state: 'abandoned', message: 'the worker of its task died' });
+      assert.deepEqual(await endOf(none), { state: 'abandoned', message: taskRunnerMessages.workerDied() });
   });
 
-  it('is a failure with anything else', async () => {
+  it('is a failure for any other status', async () => {
     for (const status of ['', 'ok', 'interrupted by signal', 'command failed: OK'])
       assert.equal((await endOf(status)).state, 'failed', status);
   });
 
-  it('has the reason of a failed migration, which stands in its log alone', async () => {
+  it('includes the cause of a failed migration from its log', async () => {
     const scanning = "Problem found while scanning volumes - can't migrate VM - check log";
     const failed = (exitstatus: string, lines: readonly string[]) =>
       followTask(
@@ -40,7 +41,7 @@ describe('the end of a task', () => {
             path.includes('/log?')
               ? lines.map((t, n) => ({ n: n + 1, t }))
               : { status: 'stopped', exitstatus },
-          write: () => Promise.reject(new Error('following writes nothing')),
+          write: () => Promise.reject(new Error('following a task must not write')),
         },
         upid,
         { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
@@ -89,19 +90,19 @@ describe('the progress of a task', () => {
             .map((t, index) => ({ n: index + 1, t }))
             .slice(start, start + Number(query.get('limit')));
         },
-        write: () => Promise.reject(new Error('following writes nothing')),
+        write: () => Promise.reject(new Error('following a task must not write')),
       },
       upid,
     );
   const copying = (count: number) =>
     Array.from({ length: count }, (_, index) => `transferred (${(index + 1) / 20}%)`);
 
-  it('is that of the last line, however long its log is', async () => {
+  it('comes from the last line, however long the log is', async () => {
     assert.equal(await progressOf(copying(1_500)), 0.75);
     assert.equal(await progressOf(copying(1_600)), 0.8);
   });
 
-  it('is not lost where a new page of the log begins with other lines', async () => {
+  it('is kept when a new page of the log starts with other lines', async () => {
     assert.equal(await progressOf([...copying(1_000), 'drive-scsi0: mirror-job finished']), 0.5);
   });
 });

@@ -11,8 +11,8 @@ const steps = {
   deletion_request_reject: 'rejected',
 } as const;
 
-describe('a journal entry whose writer was killed', () => {
-  /** Asks, approves and rejects in a process with so many contacts to live, and lets two others tidy up. */
+describe('an audit log entry whose process was killed', () => {
+  /** Requests, approves and rejects in a process that dies after `contacts` I/O calls, then lets two others clean up. */
   const story = async (contacts: number, diesAfter: boolean) => {
     const clock = new FakeClock();
     const { cluster } = new DeletionHarness();
@@ -37,14 +37,14 @@ describe('a journal entry whose writer was killed', () => {
   };
 
   for (const diesAfter of [false, true])
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact ends with what is known`, async () => {
+    it(`is completed with the known result, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
       const ends = new Set<string>();
       let wasOpen = 0;
       for (let contacts = 0; ; contacts += 1) {
         const { died, early, world } = await story(contacts, diesAfter);
         if (!died) break;
         wasOpen += early;
-        const where = `killed at contact ${contacts}`;
+        const where = `killed at I/O call ${contacts}`;
         const reached = (await world.store.deletions.history(1)).map((step) => step.to_state);
         for (const { action, result } of world.journal.entries) {
           assert.notEqual(result, null, `${where}: ${action} is open`);
@@ -58,7 +58,7 @@ describe('a journal entry whose writer was killed', () => {
         }
       }
       assert.ok(wasOpen > 5, `only ${wasOpen} entries were left open`);
-      // Each kind of end must have been seen, or the test has lost its grip.
+      // Every possible result must occur, or the test no longer covers the crash points.
       for (const action of Object.keys(steps))
         for (const result of ['succeeded', 'failed'])
           assert.ok(ends.has(`${action} ${result}`), `${action} ${result}`);

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { haStepMessages } from '../../../../src/aggregator/changes/operations/haStepMessages.ts';
+import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, lost } from './fakeCluster.ts';
@@ -11,7 +14,7 @@ const steps = [
   { verb: 'create_ha_rule', name: 'pinned', options: pinned },
 ] as const;
 
-/** A Proxmox whose HA manager follows an order after eight seconds. */
+/** Returns a fake cluster whose HA manager acts on a request after eight seconds. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
   const tell = (state: string) =>
@@ -35,7 +38,7 @@ function worldOf(clock: FakeClock): World {
 const mira = actorNamed('mira');
 const command = { runUuid: 'run-1', steps, atOnce: 1 };
 
-describe('a process that is killed while it gives orders to HA', () => {
+describe('a process that is killed during HA operations', () => {
   const story = (contacts: number, diesAfter: boolean) =>
     killedStory(
       worldOf(new FakeClock()),
@@ -44,18 +47,18 @@ describe('a process that is killed while it gives orders to HA', () => {
     );
 
   for (const diesAfter of [false, true]) {
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact sends each order once and completes the run after the restart`, async () => {
+    it(`sends each call once and completes the run, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
         const { died, world, run } = await story(contacts, diesAfter);
         if (!died) break;
         const { cluster, journal } = world;
-        const where = `killed at contact ${contacts}`;
+        const where = `killed at I/O call ${contacts}`;
         assert.deepEqual(
           journal.entries.filter(({ result }) => result === null),
           [],
-          `${where}: left open in the journal`,
+          `${where}: an audit log entry is still open`,
         );
         for (const [index, path] of ['/cluster/ha/resources/vm:105', '/cluster/ha/rules'].entries()) {
           const sent = cluster.writes.filter((write) => write.path === path).length;
@@ -71,14 +74,14 @@ describe('a process that is killed while it gives orders to HA', () => {
           assert.notEqual(item.ended_at_ms, null, where);
         }
       }
-      assert.ok(contacts > 30, `only ${contacts} moments were tried`);
+      assert.ok(contacts > 30, `only ${contacts} crash points were tested`);
       assert.deepEqual([...ends].sort(), ['succeeded']);
     });
   }
 });
 
-describe('an order to HA whose answer is lost', () => {
-  /** How the steps end when Proxmox answers a write with this after it took it, or instead of that. */
+describe('an HA operation whose response is lost', () => {
+  /** Returns the step results when each write fails with this error, after or instead of taking effect. */
   const endsWith = async (failure: HttpFailure, isTaken: boolean) => {
     const clock = new FakeClock();
     const world = worldOf(clock);
@@ -93,35 +96,35 @@ describe('an order to HA whose answer is lost', () => {
     return (await world.store.runs.find('run-1'))?.items.map(({ status, message }) => [status, message]);
   };
 
-  it('is judged by what Proxmox has noted and HA does', async () => {
+  it('is verified by the HA configuration and status', async () => {
     assert.deepEqual(await endsWith(lost(), true), [
-      ['succeeded', 'HA has it stopped.'],
-      ['succeeded', 'Created.'],
+      ['succeeded', haStepMessages.stateSet({ state: 'stopped' })],
+      ['succeeded', haStepMessages.sectionCreated()],
     ]);
     assert.deepEqual(await endsWith(lost(), false), [
       [
         'failed',
-        'The answer was lost (other side closed), and Proxmox has noted nothing. HA says: started on pve1.',
+        `${operationStepMessages.responseLost({ error: 'other side closed' })} ${haStepMessages.resourceStatusOnNode({ state: 'started', node: 'pve1' })}`,
       ],
       [
         'failed',
-        'The answer was lost (other side closed), and Proxmox has noted nothing. There is no rule pinned.',
+        `${operationStepMessages.responseLost({ error: 'other side closed' })} ${haStepMessages.sectionMissing({ section: 'rule', name: 'pinned' })}`,
       ],
     ]);
   });
 
-  it('names the right that is missing', async () => {
+  it('names the missing privilege', async () => {
     const refused = new HttpFailure('forbidden', 'pve1:8006', 'Permission check failed (/, Sys.Console)', {
       httpStatus: 403,
     });
     const [state] = (await endsWith(refused, false)) ?? [];
     assert.deepEqual(state, [
       'failed',
-      'Proxmox: Permission check failed (/, Sys.Console). Nothing was done.',
+      `${changeServiceMessages.proxmoxError({ error: 'Permission check failed (/, Sys.Console)' })} ${changeServiceMessages.nothingChanged()}`,
     ]);
   });
 
-  it('needs the permission to manage HA, which that for guests is not', async () => {
+  it('requires manage_ha rather than operate_guests', async () => {
     const clock = new FakeClock();
     const world = worldOf(clock);
     const service = startProcess('only', world);
@@ -129,7 +132,7 @@ describe('an order to HA whose answer is lost', () => {
     const cluster = service.chooseCluster({ cluster: 'lab' });
     await assert.rejects(service.operate.start(cluster, tom, command), { reason: 'permission_missing' });
     assert.equal(await world.store.runs.find('run-1'), null, 'and nothing is kept of it');
-    // Who may do a part of it is told what they may not.
+    // An actor who may run only some steps gets a failure for each of the others.
     const steps = [...command.steps, { verb: 'start', vmid: 105 } as const];
     await service.operate.start(cluster, tom, { ...command, steps });
     await clock.advance(10_000);

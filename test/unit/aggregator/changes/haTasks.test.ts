@@ -5,7 +5,7 @@ import { FakeCluster } from './fakeCluster.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:hamigrate:105:root@pam:';
 
-describe('the task that HA began for an order', () => {
+describe('the task that HA started for an operation', () => {
   const guest = { node: 'pve1', vmid: 105 };
   let cluster: FakeCluster;
   let clock: FakeClock;
@@ -18,18 +18,18 @@ describe('the task that HA began for an order', () => {
     cluster.set(status, { status: 'stopped', exitstatus: 'no route to host' });
   });
 
-  /** A migration that failed, begun so many seconds ago by the clock of its node. */
+  /** Lists a failed migration that started this many seconds ago by its node's clock. */
   const failedAgo = (seconds: number): void => {
     const starttime = Math.floor(clock.now() / 1000) + 3_600 - seconds;
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmigrate', starttime, endtime: starttime + 2 }]);
   };
 
-  it('is not one that failed shortly before', async () => {
+  it('is not one that failed shortly before the operation', async () => {
     failedAgo(25);
     assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 5 }), null);
   });
 
-  it('is found although the node answers slowly', async () => {
+  it('is found even when the node responds slowly', async () => {
     const sentMs = clock.now();
     failedAgo(0);
     const api = {
@@ -47,7 +47,7 @@ describe('the task that HA began for an order', () => {
     assert.equal((await failedHaTask(api, guest, ['qmigrate'], sent))?.upid, upid);
   });
 
-  it('is one that failed since, also when HA took the order up late', async () => {
+  it('is one that failed afterward, even when HA started it late', async () => {
     failedAgo(5);
     assert.match(
       (await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 35 }))?.message ?? '',

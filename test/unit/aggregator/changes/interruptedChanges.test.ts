@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, lost } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 import { Mortal, startProcess, type World } from './mortalProcess.ts';
@@ -18,7 +20,7 @@ const clone: IntentDiff = {
   payload: { vmid: 140, node: 'pve1', name: 'web-4', template_vmid: 9000, cores: 4 },
 };
 
-describe('a change whose server was stopped', () => {
+describe('an intent change interrupted by a crash', () => {
   let world: World;
 
   beforeEach(() => {
@@ -34,7 +36,7 @@ describe('a change whose server was stopped', () => {
     world.cluster.set(`${task}/log`, []);
   });
 
-  /** The server is killed as soon as Proxmox has the call; what Proxmox does with it happens meanwhile. */
+  /** Kills the aggregator as soon as Proxmox has received the call, and then applies the effect of the call. */
   const killedAtCall = async (diff: IntentDiff, happens: () => void, answer: unknown = null) => {
     const { cluster, clock, store } = world;
     const mortal = new Mortal(Number.POSITIVE_INFINITY, true);
@@ -62,17 +64,17 @@ describe('a change whose server was stopped', () => {
   const guestHas = (config: object): void =>
     world.cluster.set('/nodes/pve1/qemu/106/config', { name: 'web-01', cores: 2, ...config });
 
-  it('is done when the guest has all of it, and says so at once', async () => {
+  it('is reported as done immediately when all settings are applied', async () => {
     const itemAfter = await killedAtCall(update, () =>
       guestHas({ name: 'web-9', tags: 'web', description: 'front' }),
     );
     const item = await itemAfter(1_000);
     assert.deepEqual([item.status, item.outcome], ['succeeded', 'done']);
-    assert.equal(item.message, 'Changed name, description, tags.');
+    assert.equal(item.message, applyResultMessages.changed({ keys: 'name, description, tags' }));
     assert.ok(world.journal.lines.includes('mira intent_update_qemu qemu/106 succeeded'));
   });
 
-  it('waits for the next start when Proxmox saved it', async () => {
+  it('is pending a restart when Proxmox only saved it', async () => {
     const itemAfter = await killedAtCall(update, () =>
       world.cluster.set('/nodes/pve1/qemu/106/pending', [
         { key: 'name', value: 'web-9' },
@@ -83,33 +85,36 @@ describe('a change whose server was stopped', () => {
     assert.equal((await itemAfter(1_000)).outcome, 'waits_for_restart');
   });
 
-  it('is partly done when the guest has a part, and names what is missing', async () => {
+  it('is partly done and lists the missing settings when only some are applied', async () => {
     const itemAfter = await killedAtCall(update, () => guestHas({ name: 'web-9' }));
-    assert.match((await itemAfter(60_000)).message ?? '', /being looked up/);
+    assert.match((await itemAfter(60_000)).message ?? '', messagePattern(applyResultMessages.recovering));
     const item = await itemAfter(10 * 60_000);
     assert.deepEqual([item.status, item.outcome], ['failed', 'partly_done']);
-    assert.equal(item.message, 'Changed name. Not changed: description, tags.');
+    assert.equal(
+      item.message,
+      `${applyResultMessages.changed({ keys: 'name' })} ${applyResultMessages.notChanged({ keys: 'description, tags' })}`,
+    );
   });
 
-  it('is not done when the guest has none of it long after', async () => {
+  it('is not done when no setting is applied after the timeout', async () => {
     const itemAfter = await killedAtCall(update, () => undefined);
-    assert.equal((await itemAfter(9 * 60_000)).status, 'running', 'Proxmox may still be about to begin');
+    assert.equal((await itemAfter(9 * 60_000)).status, 'running', 'Proxmox may still start the task');
     const item = await itemAfter(60_000);
     assert.deepEqual([item.status, item.outcome, item.reason], ['failed', 'refused', 'interrupted']);
     assert.match(
       item.message ?? '',
-      /has none of it \(name, description, tags\)\. Nothing was changed\. Plan again/,
+      messagePattern(applyResultMessages.interruptedNotApplied, { keys: 'name, description, tags' }),
     );
   });
 
-  it('is not known when the guest cannot be read', async () => {
+  it('is unknown when the guest cannot be read', async () => {
     const itemAfter = await killedAtCall(update, () =>
       world.cluster.set('/nodes/pve1/qemu/106/pending', lost()),
     );
     assert.equal((await itemAfter(10 * 60_000)).outcome, 'unknown');
   });
 
-  it('keeps no secret in the store, and compares the rest', async () => {
+  it('stores no secrets, and verifies the other settings', async () => {
     const secret = 'hunter2-hunter2';
     const diff: IntentDiff = {
       ...update,
@@ -122,12 +127,12 @@ describe('a change whose server was stopped', () => {
     };
     const itemAfter = await killedAtCall(diff, () => guestHas({ name: 'web-9' }));
     const item = await itemAfter(1_000);
-    assert.deepEqual([item.outcome, item.message], ['done', 'Changed name.']);
+    assert.deepEqual([item.outcome, item.message], ['done', applyResultMessages.changed({ keys: 'name' })]);
     assert.doesNotMatch(item.options_json ?? '', /hunter2/);
     assert.match(item.options_json ?? '', /"hidden":\["description"\]/);
   });
 
-  it('made a guest and not its settings when it died during the clone', async () => {
+  it('reports a guest without its settings after a crash during the clone', async () => {
     const { cluster } = world;
     cluster.set(`${task}/status`, { status: 'running' });
     const itemAfter = await killedAtCall(clone, () => undefined, upid);
@@ -136,10 +141,10 @@ describe('a change whose server was stopped', () => {
     cluster.set(`${task}/status`, { status: 'stopped', exitstatus: 'OK' });
     const item = await itemAfter(2_000);
     assert.deepEqual([item.status, item.outcome], ['failed', 'partly_done']);
-    assert.match(item.message ?? '', /The guest was made; its settings were not\./);
+    assert.match(item.message ?? '', messagePattern(applyResultMessages.createdWithoutSettings));
   });
 
-  it('finds the task of a guest that it was making, and keeps its name', async () => {
+  it('finds and records the task of a creation', async () => {
     const { cluster, clock } = world;
     const itemAfter = await killedAtCall(clone, () => {
       cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmclone', starttime: clock.now() / 1000 }]);
@@ -150,16 +155,19 @@ describe('a change whose server was stopped', () => {
     assert.deepEqual([item.status, item.upid], ['running', upid]);
   });
 
-  it('made no guest when nobody has its number long after', async () => {
+  it('reports no guest when the VMID is still free after the timeout', async () => {
     const itemAfter = await killedAtCall(clone, () => undefined);
     const item = await itemAfter(11 * 60_000);
     assert.deepEqual([item.outcome, item.reason], ['refused', 'interrupted']);
-    assert.match(item.message ?? '', /nobody has VMID 140\. No guest was made/);
+    assert.match(
+      item.message ?? '',
+      messagePattern(applyResultMessages.interruptedNotCreated, { vmid: 140 }),
+    );
   });
 });
 
-describe('an order whose server was stopped', () => {
-  it('stays with the server that took it over for as long as the guest takes, and keeps its task', async () => {
+describe('an operation interrupted by a crash', () => {
+  it('keeps its new owner and its task for as long as the guest takes', async () => {
     const clock = new FakeClock();
     const world = {
       cluster: new FakeCluster(),

@@ -16,13 +16,13 @@ describe('the outcome of a change', () => {
     unclear: ['unknown', 'unknown', 'unknown', 'unknown'],
   };
   for (const [seen, outcomes] of Object.entries(table))
-    it(`with ${seen} of it there`, () =>
+    it(`is derived from the observed state "${seen}"`, () =>
       assert.deepEqual(
         said.map((one) => judgeOutcome(seen as Seen, one)),
         outcomes,
       ));
 
-  it('is good in the published words only when the guest shows it', () => {
+  it('has a successful status only when the guest shows the change', () => {
     for (const seen of Object.keys(table) as Seen[])
       for (const one of said)
         assert.equal(

@@ -1,25 +1,27 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { DeletionHarness, destroyUpid, mira, target, tom } from './deletionHarness.ts';
 import { lost } from './fakeCluster.ts';
 
 const minute = 60_000;
 const dayMs = 24 * 60 * minute;
 
-/** The process at work dies without a word: its timers never fire again. */
+/** Lets the current process die silently, so that its timers never fire again. */
 function dies(harness: DeletionHarness, forMs: number): void {
   harness.clock = new FakeClock(harness.clock.now() + forMs);
   harness.cluster.tellsTime('pve1', harness.clock);
 }
 
-describe('the keeper', () => {
+describe('the cleanup scheduler', () => {
   let harness: DeletionHarness;
 
   beforeEach(() => {
     harness = new DeletionHarness();
   });
 
-  it('goes on with other work while it follows a destroy on a node that is away', async () => {
+  it('continues other work while it follows a destroy on an unreachable node', async () => {
     const other = { vmid: 106, node: 'pve1', kind: 'qemu' } as const;
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
@@ -39,33 +41,40 @@ describe('the keeper', () => {
     );
   });
 
-  describe('when the node of a destroy stays silent', () => {
+  describe('when the node of a destroy stays unreachable', () => {
     const story = async (): Promise<void> => {
       await harness.approved();
       await harness.service.executor.execute(1, tom, target);
       harness.taskIs(lost());
     };
 
-    it('calls its end unknown after a while, so that the guest can be dealt with again', async () => {
+    it('reports an unknown result after a timeout, which unblocks the guest', async () => {
       await story();
       await harness.clock.advance(14 * minute);
       assert.equal((await harness.record()).state, 'executing');
       await harness.clock.advance(2 * minute);
       const record = await harness.record();
       assert.equal(record.state, 'failed');
-      assert.match(record.error ?? '', /^Whether guest 105 of lab was destroyed is not known/);
+      assert.match(
+        record.error ?? '',
+        messagePattern(approvedActionMessages.resultUnknown, {
+          action: approvedActionMessages.deletion(),
+          vmid: 105,
+          cluster: 'lab',
+        }),
+      );
       assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 outcome_unknown'));
       assert.equal(await harness.store.deletions.findOpen('lab', 105), null);
     });
 
-    it('calls it done when nobody has the number any more', async () => {
+    it('reports success when the VMID is free', async () => {
       await story();
       harness.cluster.change(105, null);
       await harness.clock.advance(16 * minute);
       assert.equal((await harness.record()).state, 'succeeded');
     });
 
-    it('and says nothing while the whole cluster is silent', async () => {
+    it('keeps waiting while the whole cluster is unreachable', async () => {
       await story();
       harness.cluster.set('/cluster/nextid?vmid=105', lost());
       await harness.clock.advance(60 * minute);
@@ -80,8 +89,8 @@ describe('the keeper', () => {
   });
 });
 
-describe('the keeper, round after round', () => {
-  it('looks again while it lives, and no more after its end', async () => {
+describe('the rounds of the cleanup scheduler', () => {
+  it('repeat until it is disposed', async () => {
     const harness = new DeletionHarness();
     let looks = 0;
     const { expired } = harness.store.deletions;
@@ -99,11 +108,11 @@ describe('the keeper, round after round', () => {
     assert.equal(harness.clock.pendingTimers, 0);
   });
 
-  it('looks again although the store did not answer', async () => {
+  it('continue after the store was unavailable', async () => {
     const harness = new DeletionHarness();
     await harness.service.deletions.request(harness.cluster, mira, { ...target, reason: 'x', runUuid: null });
     const { expired } = harness.store.deletions;
-    harness.store.deletions.expired = () => Promise.reject(new Error('the store is away'));
+    harness.store.deletions.expired = () => Promise.reject(new Error('the store is unavailable'));
     const { keeper } = harness.service;
     await harness.clock.advance(7 * dayMs);
     keeper.start();
@@ -115,7 +124,7 @@ describe('the keeper, round after round', () => {
     assert.equal((await harness.record()).state, 'rejected');
   });
 
-  it('calls nobody dead while the store does not tell its time', async () => {
+  it('expire no lease while the time cannot be read from the store', async () => {
     const harness = new DeletionHarness();
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
@@ -123,7 +132,7 @@ describe('the keeper, round after round', () => {
     dies(harness, dayMs);
     let isAway = true;
     const { keeper } = harness.process('two', () =>
-      isAway ? Promise.reject(new Error('the store is away')) : Promise.resolve(),
+      isAway ? Promise.reject(new Error('the store is unavailable')) : Promise.resolve(),
     );
     await keeper.round();
     await settle();

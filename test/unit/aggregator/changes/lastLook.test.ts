@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { DeletionHarness, mira, refused, target, tom, wish } from './deletionHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';
 
-describe('between the claim of a request and its destroy', () => {
+describe('the final check before a destroy', () => {
   let harness: DeletionHarness;
 
-  /** Something happens in the moment between the claim and the last look. */
+  /** Runs a callback between the claim and the final check. */
   const onClaim = (happen: () => void): void => {
     const begin = harness.journal.begin.bind(harness.journal);
     harness.journal.begin = (action) => {
@@ -26,21 +30,21 @@ describe('between the claim of a request and its destroy', () => {
     await harness.approved();
   });
 
-  it('writing that was switched off stops it', async () => {
+  it('fails when write access was disabled', async () => {
     onClaim(() => {
       harness.settings = settingsWith({ writesEnabled: false });
     });
     await refused(harness.service.executor.execute(1, tom, target), 403, 'writes_disabled');
-    await ended(/switched off/);
+    await ended(messagePattern(changeServiceMessages.writesDisabled));
   });
 
-  it('a guest that was started stops it', async () => {
+  it('fails when the guest was started', async () => {
     onClaim(() => harness.cluster.change(105, { status: 'running' }));
     await refused(harness.service.executor.execute(1, tom, target), 409, 'guest_not_stopped');
-    await ended(/is running/);
+    await ended(messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }));
   });
 
-  it('a guest that was changed stops it', async () => {
+  it('fails when the guest was changed', async () => {
     onClaim(() =>
       harness.cluster.setConfig('pve1', 'qemu', 105, {
         ...(harness.cluster.answers.get('/nodes/pve1/qemu/105/config') as object),
@@ -48,11 +52,11 @@ describe('between the claim of a request and its destroy', () => {
       }),
     );
     await refused(harness.service.executor.execute(1, tom, target), 409, 'guest_changed');
-    await ended(/has changed since it was approved/);
+    await ended(messagePattern(approvalRequestMessages.changedSinceApproval));
   });
 });
 
-describe('a key without the permission', () => {
+describe('the guards of an approval request', () => {
   let harness: DeletionHarness;
 
   beforeEach(async () => {
@@ -60,20 +64,20 @@ describe('a key without the permission', () => {
     await harness.approved();
   });
 
-  it('to delete or to decide may not execute', async () => {
+  it('block execution without the permission to delete or approve', async () => {
     const vera = actorNamed('vera', ['view', 'intent_delete_lxc', 'intent_update_vm']);
     await refused(harness.service.executor.execute(1, vera, target), 403, 'permission_missing');
     assert.deepEqual(harness.cluster.destroys, []);
     assert.equal((await harness.record()).state, 'approved');
   });
 
-  it('to decide may not reject what somebody else asked for', async () => {
+  it("block rejecting another user's request without the permission to approve", async () => {
     const ann = actorNamed('ann', ['view', 'intent_delete_vm']);
     await refused(harness.service.deletions.reject(1, ann, 'mine now'), 403, 'permission_missing');
     assert.equal((await harness.record()).state, 'approved');
   });
 
-  it('but who repeats the wrong node or kind is refused as well', async () => {
+  it('block a caller who repeats the wrong node or guest type', async () => {
     await refused(
       harness.service.executor.execute(1, tom, { ...target, node: 'pve2' }),
       409,
@@ -86,7 +90,7 @@ describe('a key without the permission', () => {
     );
   });
 
-  it('an execution that four eyes forbid is on record as blocked', async () => {
+  it('record an execution that violates the two-person rule as blocked', async () => {
     harness = new DeletionHarness();
     harness.settings = settingsWith({ selfApprovalAllowed: true });
     const both = actorNamed('mira', ['view', 'intent_delete_vm', 'authorize_deletion_request']);
@@ -97,7 +101,7 @@ describe('a key without the permission', () => {
     assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 blocked'));
   });
 
-  it('a request names the guest as it is, with its node and kind', async () => {
+  it("require the guest's actual node and type in a new request", async () => {
     harness = new DeletionHarness();
     const { deletions } = harness.service;
     await refused(

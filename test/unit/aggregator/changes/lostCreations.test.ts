@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -21,7 +26,7 @@ const taskOf = (pid: string, type: string, id: number): string =>
 const ours = taskOf('0001', 'qmclone', 9000);
 const theirs = taskOf('0002', 'qmclone', 9000);
 
-describe('a creation whose answer is lost', () => {
+describe('a creation whose response is lost', () => {
   let cluster: FakeCluster;
   let store: MemoryStore;
   let clock: FakeClock;
@@ -39,7 +44,7 @@ describe('a creation whose answer is lost', () => {
     };
   });
 
-  /** Tasks in the list, with what they write and how they stand. */
+  /** Sets the task list, with the log and state of each task. */
   const tasksAre = (...tasks: (readonly [upid: string, log: string, isRunning: boolean])[]): void => {
     const row = ([upid, , isRunning]: (typeof tasks)[number]) => ({
       upid,
@@ -82,7 +87,7 @@ describe('a creation whose answer is lost', () => {
   const cloneCall = 'POST /nodes/pve1/qemu/9000/clone';
   const settingsCall = 'PUT /nodes/pve1/qemu/140/config';
 
-  it('is found among clones of that template by the number in its log', async () => {
+  it('is identified among clones of the template by the VMID in its log', async () => {
     tasksAre(
       [theirs, 'create full clone of drive scsi0: vm-150-disk-0', true],
       [ours, 'Logical volume "vm-140-disk-0" created.', false],
@@ -93,11 +98,17 @@ describe('a creation whose answer is lost', () => {
     assert.deepEqual(sent(), [cloneCall, settingsCall]);
   });
 
-  it("is never another's clone of that moment", async () => {
+  it("is never confused with another user's concurrent clone", async () => {
     tasksAre([theirs, 'create full clone of drive scsi0: vm-150-disk-0', false]);
     const item = await apply(clone);
     assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
-    assert.match(item.message ?? '', /no task can be identified as its own.*Look at the guest/);
+    assert.match(
+      item.message ?? '',
+      patternSequence(
+        messagePattern(taskRunnerMessages.taskAmbiguous),
+        messagePattern(changeServiceMessages.checkGuest),
+      ),
+    );
     assert.deepEqual(
       sent(),
       [cloneCall],
@@ -106,13 +117,13 @@ describe('a creation whose answer is lost', () => {
   });
 
   for (const log of ['vm-1400-disk-0 created', 'vm-2140-disk-0', 'with ID 1401', 'with PID 140', 'to 1400'])
-    it(`is not found in "${log}"`, async () => {
+    it(`is not identified by the log line "${log}"`, async () => {
       tasksAre([theirs, log, false]);
       const item = await apply(clone);
       assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
     });
 
-  it('is the lone clone that runs while our number is being made, where the log names no volume', async () => {
+  it('adopts the only running clone when its VMID is being created and the log names no volume', async () => {
     tasksAre([ours, 'transferred 1 GiB of 8 GiB (12.5%)', true]);
     cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
     const item = await apply(clone, 3_000);
@@ -124,7 +135,7 @@ describe('a creation whose answer is lost', () => {
     assert.deepEqual(sent(), [cloneCall, settingsCall]);
   });
 
-  it('is not told between two clones that run, where no log names a volume', async () => {
+  it('adopts neither of two running clones when no log names a volume', async () => {
     tasksAre([theirs, 'transferred', true], [ours, 'transferred', true]);
     cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
     assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
@@ -135,7 +146,7 @@ describe('a creation whose answer is lost', () => {
     ['is still locked', { name: 'web-4', lock: 'clone' }],
     ['has no name', {}],
   ] as const)
-    it(`is not called ours when the guest ${what} at the end, and nothing is written to it`, async () => {
+    it(`neither claims nor modifies a guest that ${what}`, async () => {
       tasksAre([ours, 'transferred', true]);
       cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
       await apply(clone, 3_000);
@@ -147,7 +158,7 @@ describe('a creation whose answer is lost', () => {
       assert.deepEqual(sent(), [cloneCall]);
     });
 
-  it('is not called ours when whose it is cannot be read', async () => {
+  it('does not claim a guest that cannot be read', async () => {
     tasksAre([ours, 'vm-140-disk-0', false]);
     cluster.set('/nodes/pve1/qemu/140/config', lost());
     assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
@@ -156,27 +167,30 @@ describe('a creation whose answer is lost', () => {
   describe('of a new guest', () => {
     const made = taskOf('0003', 'qmcreate', 140);
 
-    it('is ours under its number and name', async () => {
+    it('claims the guest with its VMID and name', async () => {
       tasksAre([made, 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'succeeded');
     });
 
-    it('is not ours when another took the number a moment before', async () => {
+    it('does not claim a guest that another user just created with the VMID', async () => {
       tasksAre([made, 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'payroll', cores: 2 });
       const item = await apply(create);
       assert.equal(item.status, 'outcome_unknown');
-      assert.match(item.message ?? '', /called payroll/);
+      assert.match(
+        item.message ?? '',
+        messagePattern(applyResultMessages.nameMismatch, { actual: 'payroll' }),
+      );
     });
 
-    it('is not told between two tasks for its number', async () => {
+    it('adopts neither of two tasks for its VMID', async () => {
       tasksAre([made, 'TASK OK', false], [taskOf('0004', 'qmcreate', 140), 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'outcome_unknown');
     });
 
-    it('is not found in a clone of a template that has its number', async () => {
+    it('does not adopt a clone task whose template has its VMID', async () => {
       tasksAre([taskOf('0005', 'qmclone', 140), 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'outcome_unknown');

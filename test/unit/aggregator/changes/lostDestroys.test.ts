@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, destroyUpid, target, tom } from './deletionHarness.ts';
 import { lost } from './fakeCluster.ts';
 
-describe('a destroy whose answer is lost', () => {
+describe('a destroy whose response is lost', () => {
   let harness: DeletionHarness;
 
   beforeEach(async () => {
@@ -13,10 +17,10 @@ describe('a destroy whose answer is lost', () => {
   });
 
   const execute = () => harness.service.executor.execute(1, tom, target);
-  /** Until Proxmox has had all the time that it may need to begin. */
+  /** Advances the clock past the longest delay with which Proxmox may start the task. */
   const wait = () => harness.clock.advance(10 * 60_000);
 
-  it('has not succeeded because the guest is not shown any more', async () => {
+  it('does not succeed just because the guest is no longer listed', async () => {
     await execute();
     harness.cluster.hidden.add(105);
     harness.cluster.change(105, null);
@@ -24,37 +28,47 @@ describe('a destroy whose answer is lost', () => {
     assert.equal((await harness.record()).state, 'executing');
     harness.cluster.hidden.clear();
     await harness.clock.advance(3_000);
-    assert.equal((await harness.record()).state, 'succeeded', 'now nobody has the number');
+    assert.equal((await harness.record()).state, 'succeeded', 'the VMID is now free');
   });
 
-  it('has not succeeded because the guest is shown without its node', async () => {
+  it('does not succeed just because the guest is listed without a node', async () => {
     await execute();
     harness.cluster.change(105, { node: null });
     await harness.clock.advance(180_000);
     assert.notEqual((await harness.record()).state, 'succeeded');
   });
 
-  it('is called unknown when another guest has the number', async () => {
+  it('is unknown when another guest has the VMID', async () => {
     await execute();
     harness.cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', vmgenid: 'b-999' });
     await wait();
     const record = await harness.record();
     assert.equal(record.state, 'failed');
-    assert.match(record.error ?? '', /^Whether guest 105 of lab was destroyed is not known/);
+    assert.match(
+      record.error ?? '',
+      messagePattern(approvedActionMessages.resultUnknown, {
+        action: approvedActionMessages.deletion(),
+        vmid: 105,
+        cluster: 'lab',
+      }),
+    );
     assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 outcome_unknown'));
   });
 
-  it('is called unknown when the guest is half gone and no task tells of it', async () => {
+  it('is unknown when the guest is partly destroyed and there is no task', async () => {
     await execute();
     harness.cluster.setConfig('pve1', 'qemu', 105, { lock: 'destroyed' });
     await wait();
     assert.match(
       (await harness.record()).error ?? '',
-      /is not known: .* is being destroyed or was left half/,
+      patternSequence(
+        messagePattern(approvedActionMessages.resultUnknown),
+        messagePattern(approvedActionMessages.deletionIncomplete),
+      ),
     );
   });
 
-  it('is found although Proxmox began it minutes later, as it does while its workers wait for a storage', async () => {
+  it('is found even when Proxmox starts it minutes later', async () => {
     await execute();
     await harness.clock.advance(8 * 60_000);
     harness.tasksAre([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
@@ -66,21 +80,21 @@ describe('a destroy whose answer is lost', () => {
     );
   });
 
-  it('is not given up sooner because somebody sets the clock of this machine', async () => {
+  it("does not time out early when the aggregator's clock is changed", async () => {
     await execute();
     harness.clock.set(3_600_000);
     await harness.clock.advance(60_000);
     assert.equal((await harness.record()).state, 'executing');
   });
 
-  it('is called unknown, not undone, when the clock of this machine has gone back since', async () => {
+  it("is unknown rather than not done when the aggregator's clock was set back", async () => {
     await execute();
     harness.clock.set(-3_600_000);
     harness.cluster.tellsTime('pve1', harness.clock, 3_600);
     await wait();
     const record = await harness.record();
     assert.equal(record.state, 'failed');
-    assert.match(record.error ?? '', /is not known/);
+    assert.match(record.error ?? '', messagePattern(approvedActionMessages.resultUnknown));
   });
 
   describe('on a node whose clock is a minute behind', () => {
@@ -90,7 +104,7 @@ describe('a destroy whose answer is lost', () => {
       starttime: Math.floor(harness.clock.now() / 1000) - 60,
     });
 
-    it('is followed by its task while that runs', async () => {
+    it('is followed through its running task', async () => {
       harness.cluster.tellsTime('pve1', harness.clock, -60);
       harness.tasksAre([began()]);
       await execute();
@@ -99,7 +113,7 @@ describe('a destroy whose answer is lost', () => {
       assert.deepEqual([record.state, record.upid], ['executing', destroyUpid]);
     });
 
-    it('and by its task when that has ended', async () => {
+    it('is resolved by its finished task', async () => {
       harness.cluster.tellsTime('pve1', harness.clock, -60);
       harness.tasksAre([], [{ ...began(), endtime: began().starttime + 1 }]);
       harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
@@ -108,7 +122,7 @@ describe('a destroy whose answer is lost', () => {
       assert.equal((await harness.record()).state, 'succeeded');
     });
 
-    it('even when the node does not tell its time', async () => {
+    it('is followed even when the node reports no time', async () => {
       harness.cluster.answers.delete('/nodes/pve1/time');
       harness.tasksAre([began()]);
       await execute();
@@ -117,7 +131,7 @@ describe('a destroy whose answer is lost', () => {
     });
   });
 
-  it('is not taken for the destroy of an earlier guest of that number', async () => {
+  it('is not confused with the destroy of an earlier guest with the same VMID', async () => {
     harness.cluster.tasksStartWithNextCall = false;
     const before = Math.floor(harness.clock.now() / 1000) - 3600;
     harness.tasksAre([], [{ upid: destroyUpid, type: 'qmdestroy', starttime: before, endtime: before + 1 }]);
@@ -126,24 +140,29 @@ describe('a destroy whose answer is lost', () => {
     const record = await harness.record();
     assert.deepEqual([record.state, record.upid], ['approved', null]);
     const [last] = (await harness.store.deletions.history(1)).slice(-1);
-    assert.match(last?.note ?? '', /nothing was destroyed/);
+    assert.match(last?.note ?? '', messagePattern(approvedActionMessages.notDeleted));
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
-    assert.match(entry?.message ?? '', /nothing was destroyed/);
+    assert.match(entry?.message ?? '', messagePattern(approvedActionMessages.notDeleted));
   });
 
-  it('is called unknown, not undone, when there is no task and the clocks cannot be compared', async () => {
+  it('is unknown rather than not done when there is no task and the clocks cannot be compared', async () => {
     harness.cluster.answers.delete('/nodes/pve1/time');
     await execute();
     await wait();
     const record = await harness.record();
     assert.equal(record.state, 'failed');
-    assert.match(record.error ?? '', /is not known.*Sys\.Audit/);
-    assert.doesNotMatch(record.error ?? '', /nothing was destroyed/i);
+    assert.match(
+      record.error ?? '',
+      messagePattern(approvedActionMessages.resultUnknown, {
+        reason: patternSequence(/.*/, messagePattern(taskRunnerMessages.clocksNotComparable)),
+      }),
+    );
+    assert.doesNotMatch(record.error ?? '', messagePattern(approvedActionMessages.notDeleted));
   });
 });
 
-describe('a guest that is not shown', () => {
-  it('does not count as gone', async () => {
+describe('a guest that the token cannot see', () => {
+  it('does not count as deleted', async () => {
     const harness = new DeletionHarness();
     await harness.approved();
     harness.cluster.hidden.add(105);

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { makePlan, type PlanContext } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { publicKey } from '../../../support/publicKey.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
@@ -43,7 +46,7 @@ describe('a plan', () => {
     verdict.findings.map(({ code }) => code);
 
   describe('of a creation', () => {
-    it('is permitted when everything is there, and shows what the guest gets', async () => {
+    it('is permitted when all requirements are met, and lists the new settings', async () => {
       const verdict = await verdictOf(
         create({
           cores: 2,
@@ -77,29 +80,29 @@ describe('a plan', () => {
 
     const refusals: readonly (readonly [string, IntentDiff, string])[] = [
       ['a VMID that is taken', create({ vmid: 105 }), 'vmid_taken'],
-      ['a node that is not there', create({ node: 'pve9' }), 'node_unknown'],
+      ['an unknown node', create({ node: 'pve9' }), 'node_unknown'],
       ['a node that is offline', create({ node: 'pve3' }), 'node_offline'],
       ['no name', create({ name: undefined }), 'name_missing'],
-      ['a storage that is not there', create({ storage: 'nfs', disk_gb: 8 }), 'storage_unknown'],
-      ['a storage without room', create({ storage: 'ceph', disk_gb: 41 }), 'storage_full'],
-      ['a storage for other things', create({ storage: 'local', disk_gb: 1 }), 'storage_content'],
-      ['an ISO that is not there', create({ iso: 'local:iso/none.iso' }), 'iso_missing'],
-      ['a template that is not there', create({ template_vmid: 9001 }), 'template_missing'],
-      ['a template that is none', create({ template_vmid: 105 }), 'template_not_a_template'],
+      ['a missing storage', create({ storage: 'nfs', disk_gb: 8 }), 'storage_unknown'],
+      ['a storage without enough space', create({ storage: 'ceph', disk_gb: 41 }), 'storage_full'],
+      ['a storage for other content', create({ storage: 'local', disk_gb: 1 }), 'storage_content'],
+      ['a missing ISO image', create({ iso: 'local:iso/none.iso' }), 'iso_missing'],
+      ['a missing template', create({ template_vmid: 9001 }), 'template_missing'],
+      ['a source that is not a template', create({ template_vmid: 105 }), 'template_not_a_template'],
       [
         'a template of another node that is not shared',
         create({ node: 'pve2', template_vmid: 9000 }),
         'template_not_reachable',
       ],
-      ['user data that is no YAML', create({ cloud_init: { user_data: 'a: [' } }), 'user_data_not_yaml'],
+      ['user data that is not YAML', create({ cloud_init: { user_data: 'a: [' } }), 'user_data_not_yaml'],
       [
-        'user data that Proxmox cannot take',
+        'inline user data',
         create({ cloud_init: { user_data: '#cloud-config\npackages: [vim]' } }),
         'user_data_needs_snippet',
       ],
       ['a container without a template', create({}, 'lxc'), 'ostemplate_missing'],
       [
-        'a container template that is not there',
+        'a missing container template',
         create({ ostemplate: 'local:vztmpl/none.tar.zst' }, 'lxc'),
         'template_missing',
       ],
@@ -125,7 +128,7 @@ describe('a plan', () => {
         assert.deepEqual(verdict.calls.length === 0 || verdict.reason !== 'vmid_taken', true);
       });
 
-    it('is blocked by a node in maintenance, and warns when that is not told', async () => {
+    it('is blocked by a node in maintenance, and warns when maintenance is unknown', async () => {
       cluster.set('/cluster/ha/status/manager_status', {
         manager_status: { node_status: { pve1: 'maintenance' } },
       });
@@ -136,7 +139,7 @@ describe('a plan', () => {
       assert.equal(verdict.reason, 'maintenance_unknown');
     });
 
-    it('counts room and memory over all changes of the plan', async () => {
+    it('sums storage and memory over all changes', async () => {
       const { changes } = await plan([
         create({ vmid: 140, storage: 'ceph', disk_gb: 30, memory_mib: 40 * 1024 }),
         create({ vmid: 141, storage: 'ceph', disk_gb: 30, memory_mib: 40 * 1024 }),
@@ -158,7 +161,7 @@ describe('a plan', () => {
       );
     });
 
-    it('clones a template, and then sets what the payload says', async () => {
+    it('clones a template, then applies the payload', async () => {
       cluster.setConfig('pve1', 'qemu', 9000, { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' });
       const verdict = await verdictOf(
         create({
@@ -192,13 +195,13 @@ describe('a plan', () => {
       ]);
     });
 
-    it('counts the memory that a clone takes over', async () => {
+    it('counts the memory that a clone inherits', async () => {
       cluster.setConfig('pve1', 'qemu', 9000, { name: 'debian', memory: 1024 * 1024, digest: 'd9000' });
       assert.ok(codes(await verdictOf(create({ template_vmid: 9000 }))).includes('memory_short'));
       assert.deepEqual(codes(await verdictOf(create({ template_vmid: 9000, memory_mib: 1024 }))), []);
     });
 
-    it('warns about a readable password in user data', async () => {
+    it('warns about a plain-text password in user data', async () => {
       const verdict = await verdictOf(
         create({ cloud_init: { user_data: 'users:\n  - name: x\n    plain_text_passwd: hunter2\n' } }),
       );
@@ -206,7 +209,7 @@ describe('a plan', () => {
       assert.ok(!JSON.stringify({ ...verdict, calls: [] }).includes('hunter2'), 'and does not repeat it');
     });
 
-    it('reads the short form of the published plan request', async () => {
+    it("accepts proxbox-api's short form of a plan request", async () => {
       const verdict = await verdictOf({
         op: 'create',
         kind: 'virtualmachine',
@@ -222,7 +225,7 @@ describe('a plan', () => {
   });
 
   describe('of an update', () => {
-    it('shows before and after of each key that changes, and nothing else', async () => {
+    it('lists only the changed keys, with their old and new values', async () => {
       const verdict = await verdictOf(
         update({
           cores: 4,
@@ -242,7 +245,7 @@ describe('a plan', () => {
       ]);
     });
 
-    it('is bound to the configuration that was looked at', async () => {
+    it('is bound to the digest of the configuration that was read', async () => {
       const verdict = await verdictOf(update({ cores: 4 }));
       assert.deepEqual(verdict.calls, [
         { method: 'PUT', path: '/nodes/pve1/qemu/105/config', params: { cores: 4, digest: 'd105' } },
@@ -255,23 +258,23 @@ describe('a plan', () => {
       assert.deepEqual(verdict.calls[0]?.cleared, ['tags']);
     });
 
-    it('is no change when live already is what is wanted', async () => {
+    it('is a no-op when the guest already has the desired configuration', async () => {
       const verdict = await verdictOf(update({ cores: 2, name: 'db-01' }));
       assert.equal(verdict.no_change, true);
       assert.deepEqual(verdict.calls, []);
     });
 
-    it('is blocked for keys that need a running guest off, and never stops it', async () => {
+    it('is blocked for keys that require a running guest to be stopped', async () => {
       const verdict = await verdictOf(update({ vmid: 106, cores: 4 }));
       assert.equal(verdict.reason, 'update_requires_vm_stop');
-      assert.match(verdict.message ?? '', /Nothing is stopped here/);
+      assert.match(verdict.message ?? '', messagePattern(planFindingMessages.requiresStop));
     });
 
     it('may change other keys of a running guest', async () => {
       assert.equal((await verdictOf(update({ vmid: 106, tags: ['x'] }))).verdict, 'permitted');
     });
 
-    it('counts the memory that a guest will take, and names maintenance of its node', async () => {
+    it("counts the guest's new memory, and warns about maintenance on its node", async () => {
       assert.ok(codes(await verdictOf(update({ memory_mib: 1024 * 1024 }))).includes('memory_short'));
       assert.deepEqual(codes(await verdictOf(update({ memory_mib: 1024 }))), []);
       cluster.set('/cluster/ha/status/manager_status', {
@@ -287,7 +290,7 @@ describe('a plan', () => {
     });
 
     const refusals: readonly (readonly [string, IntentDiff, string])[] = [
-      ['a guest that is not there', update({ vmid: 150 }), 'guest_missing'],
+      ['a missing guest', update({ vmid: 150 }), 'guest_missing'],
       ['a guest on another node', update({ node: 'pve2', cores: 4 }), 'toctou_mismatch'],
       ['a guest of the other kind', update({ vmid: 201, node: 'pve2' }), 'guest_kind'],
       ['a locked guest', update({ vmid: 107, tags: ['x'] }), 'guest_locked'],
@@ -311,14 +314,14 @@ describe('a plan', () => {
   });
 
   describe('of a deletion', () => {
-    it('prepares no call, and says that a second person decides', async () => {
+    it('prepares no call, and states that approval is required', async () => {
       const verdict = await verdictOf(remove({}));
       assert.equal(verdict.verdict, 'warning');
       assert.equal(verdict.reason, 'delete_routed_to_deletion_request');
       assert.deepEqual(verdict.calls, []);
     });
 
-    it('names what leaves HA with the guest', async () => {
+    it('lists the effects on HA', async () => {
       const verdict = await verdictOf(remove({}));
       assert.deepEqual(
         verdict.ha.map(({ subject, id, effect }) => [subject, id, effect]),
@@ -330,7 +333,7 @@ describe('a plan', () => {
       );
     });
 
-    it('is blocked on a node that is off, and for a guest that is protected or cannot be read', async () => {
+    it('is blocked on an offline node, and for a protected or unreadable guest', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', protection: 1 });
       assert.equal((await verdictOf(remove({}))).reason, 'guest_protected');
       cluster.set('/nodes/pve1/qemu/105/config', new HttpFailure('timeout', 'pve1', 'no answer'));
@@ -340,7 +343,7 @@ describe('a plan', () => {
       assert.equal((await verdictOf(remove({ node: 'pve3' }))).reason, 'node_offline');
     });
 
-    it('no longer holds when another guest of that name got the number', async () => {
+    it('becomes invalid when another guest with the same name gets the VMID', async () => {
       const { hash } = await plan([remove({})]);
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', vmgenid: 'b-999', digest: 'd105' });
       assert.notEqual((await plan([remove({})])).hash, hash);
@@ -351,7 +354,7 @@ describe('a plan', () => {
       assert.equal((await verdictOf(remove({}))).reason, 'ha_unknown');
     });
 
-    it('is no change when it is asked for already', async () => {
+    it('is a no-op when the deletion was already requested', async () => {
       const verdict = await verdictOf(remove({}), {
         openRequest: () => Promise.resolve({ id: 42, action: 'destroy' }),
       });
@@ -359,16 +362,23 @@ describe('a plan', () => {
       assert.match(verdict.message ?? '', /42/);
     });
 
-    it('is blocked while a rollback of the guest is asked for', async () => {
+    it('is blocked by an open rollback request', async () => {
       const { reason, message } = await verdictOf(remove({}), {
         openRequest: () => Promise.resolve({ id: 42, action: 'rollback' }),
       });
       assert.equal(reason, 'other_request_open');
-      assert.match(message ?? '', /Request 42 is open: guest 105 shall be rolled back/);
+      assert.match(
+        message ?? '',
+        messagePattern(planFindingMessages.otherRequestOpen, {
+          id: 42,
+          vmid: 105,
+          action: approvedActionMessages.rollback(),
+        }),
+      );
     });
   });
 
-  it('is not permitted while writing is off, and still shows every verdict', async () => {
+  it('is not permitted without write access, but still has every verdict', async () => {
     const { permitted, blockers, changes } = await plan([create({})], {
       settings: settingsWith({ writesEnabled: false }),
     });
@@ -396,7 +406,7 @@ describe('a plan', () => {
     }
   });
 
-  it('is not permitted by what is left of a cluster, and is by a node that stands alone', async () => {
+  it('is not permitted on a node separated from its cluster, but is on a standalone node', async () => {
     const alone = { type: 'node', name: 'pve1', nodeid: 0, online: 1, local: 1 };
     for (const [rows, codes] of [
       [[alone], []],
@@ -423,7 +433,7 @@ describe('a plan', () => {
     );
   });
 
-  it('says of a cluster that does not answer that it knows nothing', async () => {
+  it('blocks all changes when the cluster does not respond', async () => {
     cluster.set('/cluster/status', new HttpFailure('timeout', 'pve1', 'no answer within 5 s'));
     const { permitted, blockers, changes } = await plan([create({}), remove({})]);
     assert.equal(permitted, false);
@@ -440,7 +450,7 @@ describe('a plan', () => {
     );
   });
 
-  it('asks Proxmox once for what several changes need', async () => {
+  it('sends a request once when several changes need it', async () => {
     await plan(
       Array.from({ length: 20 }, (_, index) => create({ vmid: 200 + index + 10, template_vmid: 9000 })),
     );
@@ -449,7 +459,7 @@ describe('a plan', () => {
     assert.deepEqual([numbers.length, cluster.gets.length - numbers.length], [20, 8]);
   });
 
-  it('has another name as soon as something it depends on moved, and the same as long as nothing did', async () => {
+  it('changes its hash exactly when something it depends on changes', async () => {
     const diffs = [update({ tags: ['x'] }), create({ template_vmid: 9000 }), remove({ vmid: 106 })];
     const first = await plan(diffs);
     assert.equal((await plan(diffs)).hash, first.hash);

@@ -9,7 +9,7 @@ import { queriesOn } from '../../../../src/aggregator/store/sqliteStore.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-/** A database with the store's tables and nothing in them. Hundreds are needed, and migrating takes longer than copying. */
+/** An empty, migrated database. Tests need hundreds, and copying is faster than migrating. */
 const empty = await (async () => {
   const database = new DatabaseSync(':memory:');
   await migrate(queriesOn(database), 'sqlite');
@@ -22,7 +22,7 @@ function openEmpty(): DatabaseSync {
   return database;
 }
 
-/** The store of the intent path, on SQLite in memory. It outlives the processes of a test. */
+/** The intent store on in-memory SQLite. It outlives the processes of a test. */
 export class MemoryStore implements IntentStore {
   readonly #db = queriesOn(openEmpty());
   readonly plans = planRepository(this.#db);
@@ -34,11 +34,11 @@ interface Entry {
   readonly actor: string;
   readonly action: string;
   readonly target: string;
-  /** `null` while it is open. */
+  /** `null` while the entry is open. */
   readonly result: string | null;
 }
 
-/** The audit journal, on SQLite in memory, with a look at what stands in it. */
+/** The audit log on in-memory SQLite, with access to its entries. */
 export class MemoryJournal extends AuditJournal {
   readonly #database: DatabaseSync;
 
@@ -48,7 +48,7 @@ export class MemoryJournal extends AuditJournal {
     this.#database = database;
   }
 
-  /** From now on nothing can be written. */
+  /** Makes all further writes fail. */
   fail(): void {
     this.#database.exec(
       "create trigger full before insert on audit begin select raise(abort, 'disk full'); end",

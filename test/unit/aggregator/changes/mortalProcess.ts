@@ -9,8 +9,8 @@ import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
 import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 /**
- * A process that dies at its nth contact with the world, before it or right after it: from then on nothing that it
- * awaits ever comes, as for a process that was killed.
+ * Simulates a process that is killed before or right after its nth I/O call. From then on, nothing that it awaits
+ * ever resolves.
  */
 export class Mortal {
   #left: number;
@@ -31,7 +31,7 @@ export class Mortal {
     return forever();
   };
 
-  /** The same object with every method going through {@link touch}. */
+  /** Returns a proxy that routes every method call through {@link touch}. */
   wrap<T extends object>(inner: T): T {
     return new Proxy(inner, {
       get: (from, name) => {
@@ -47,7 +47,7 @@ function forever<T>(): Promise<T> {
   return new Promise<T>(() => undefined);
 }
 
-/** What outlives a process. */
+/** The state that outlives a process. */
 export interface World {
   readonly cluster: FakeCluster;
   readonly store: MemoryStore;
@@ -55,7 +55,7 @@ export interface World {
   readonly clock: FakeClock;
 }
 
-/** A process over a world; with a {@link Mortal} it dies when that one does. */
+/** Starts a process on the shared state. With a {@link Mortal}, it can be killed. */
 export function startProcess(
   owner: string,
   world: World,
@@ -94,14 +94,12 @@ export function startProcess(
 interface KilledOptions {
   readonly contacts: number;
   readonly diesAfter: boolean;
-  /** Of the keeper of the second process, 15 s apart. */
+  /** Number of cleanup rounds that the second process runs, 15s apart. */
   readonly rounds: number;
   readonly taskPauseMs?: number;
 }
 
-/**
- * Begins something in a process with so many contacts to live, then lets another one take over.
- */
+/** Starts work in a process that dies after a number of I/O calls, then lets another take over. */
 export async function killedStory(
   world: World,
   { contacts, diesAfter, rounds, taskPauseMs }: KilledOptions,
@@ -117,7 +115,7 @@ export async function killedStory(
     await clock.advance(15_000);
     void second.keeper.round();
   }
-  // What was announced and never begun is forgotten after a while.
+  // Audit log entries that were never completed count as orphaned after this time.
   await clock.advance(10 * 60_000);
   void second.keeper.round();
   await clock.advance(10_000);

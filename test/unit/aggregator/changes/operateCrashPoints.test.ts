@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { runEngineMessages } from '../../../../src/aggregator/changes/runs/runEngineMessages.ts';
+import { guestOperationMessages } from '../../../../src/contract/operate/guest/guestOperationMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 import { killedStory, Mortal, startProcess, type World } from './mortalProcess.ts';
@@ -10,7 +15,7 @@ const steps = [
 ] as const;
 const wanted = { 105: 'running', 106: 'stopped' } as const;
 
-/** A Proxmox in which a guest is started and shut down by a task of five seconds, and tasks are listed. */
+/** Returns a fake cluster that starts and shuts down guests in listed tasks of five seconds. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
   cluster.tellsTime('pve1', clock);
@@ -40,7 +45,7 @@ function worldOf(clock: FakeClock): World {
   return { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
 }
 
-describe('a process that is killed while it operates guests', () => {
+describe('a process that is killed during guest operations', () => {
   const mira = actorNamed('mira');
 
   const command = { runUuid: 'run-1', steps, atOnce: 1 };
@@ -50,18 +55,18 @@ describe('a process that is killed while it operates guests', () => {
     );
 
   for (const diesAfter of [false, true]) {
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact does nothing twice and reports each guest as it is`, async () => {
+    it(`repeats nothing and reports each guest correctly, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
         const { died, world, run } = await story(contacts, diesAfter);
         if (!died) break;
-        const where = `killed at contact ${contacts}`;
+        const where = `killed at I/O call ${contacts}`;
         const { cluster, journal } = world;
         assert.deepEqual(
           journal.entries.filter(({ result }) => result === null),
           [],
-          `${where}: left open in the journal`,
+          `${where}: an audit log entry is still open`,
         );
         const rows = cluster.answers.get('/cluster/resources') as { vmid?: number; status?: string }[];
         for (const { vmid, verb } of steps) {
@@ -81,19 +86,19 @@ describe('a process that is killed while it operates guests', () => {
           if (!isSo) assert.ok(['cancelled', 'failed'].includes(item.status), end);
         }
       }
-      assert.ok(contacts > 30, `only ${contacts} moments were tried`);
+      assert.ok(contacts > 30, `only ${contacts} crash points were tested`);
       assert.ok(ends.has('start succeeded') && !ends.has('shutdown cancelled'), [...ends].join(', '));
     });
   }
 });
 
-describe('an order that was under way when the server was killed', () => {
+describe('an operation in progress when the aggregator is killed', () => {
   const mira = actorNamed('mira');
   const revert = { verb: 'revert', vmid: 106, options: { settings: ['cores'] } } as const;
 
   const reset = { verb: 'reset', vmid: 106 } as const;
 
-  /** Kills the server while Proxmox has a call and has not answered, and starts another one. */
+  /** Kills the aggregator while it waits for Proxmox's response, and starts another. */
   const killed = async (
     world: World,
     step: (typeof steps)[number] | typeof revert | typeof reset,
@@ -124,31 +129,31 @@ describe('an order that was under way when the server was killed', () => {
     };
   };
 
-  it('is not called undone as long as Proxmox may still begin with it', async () => {
+  it('is not reported as unsent while Proxmox may still start it', async () => {
     const run = await killed(worldOf(new FakeClock()), reset, 6 * 60_000);
     const [status, message] = await run.after(60_000);
     assert.equal(status, 'running');
-    assert.match(message ?? '', /is being looked up/);
-    assert.deepEqual(await run.after(9 * 60_000), ['succeeded', 'Reset.', null]);
+    assert.match(message ?? '', messagePattern(applyResultMessages.recovering));
+    assert.deepEqual(await run.after(9 * 60_000), ['succeeded', guestOperationMessages.reset(), null]);
   });
 
-  it('is called undone once it can no longer begin', async () => {
+  it('is reported as unsent once it can no longer start', async () => {
     const run = await killed(worldOf(new FakeClock()), reset, 24 * 3600_000);
     const [status, , reason] = await run.after(12 * 60_000);
     assert.deepEqual([status, reason], ['failed', 'not_sent']);
   });
 
-  it('is called unknown in the same time when the clock has gone back by a day', async () => {
+  it('is reported as unknown after the same time when the clock was set back by a day', async () => {
     const world = worldOf(new FakeClock());
     const run = await killed(world, steps[0], 24 * 3600_000);
     world.clock.set(-24 * 3600_000);
     world.cluster.tellsTime('pve1', world.clock, 24 * 3600);
     const [status, message] = await run.after(15 * 60_000);
     assert.notEqual(status, 'running');
-    assert.match(message ?? '', /is not known/);
+    assert.match(message ?? '', messagePattern(operationStepMessages.resultUnknown));
   });
 
-  it('tells of a setting whether it still waits, and claims nothing once the guest was started', async () => {
+  it('verifies a revert by the pending changes, unless the guest has since started', async () => {
     const storyOf = async (uptimeS: number | null) => {
       const world = worldOf(new FakeClock());
       const { cluster, clock } = world;
@@ -166,12 +171,12 @@ describe('an order that was under way when the server was killed', () => {
     assert.deepEqual([status, reason], ['failed', 'not_sent']);
     const [started, words] = await storyOf(5);
     assert.equal(started, 'outcome_unknown');
-    assert.match(words ?? '', /Whether this was done is not known/);
+    assert.match(words ?? '', messagePattern(operationStepMessages.resultUnknown));
   });
 });
 
-describe('a run that is paused', () => {
-  it('lets what is under way end, begins nothing more, and goes on when it is resumed', async () => {
+describe('a paused run', () => {
+  it('finishes its current step and starts no other until it is resumed', async () => {
     const clock = new FakeClock();
     const world = worldOf(clock);
     const service = startProcess('one', world);
@@ -187,6 +192,6 @@ describe('a run that is paused', () => {
     await service.runs.resume(run, mira);
     await clock.advance(20_000);
     assert.deepEqual(await statuses(), ['succeeded', 'succeeded']);
-    await assert.rejects(service.runs.pause(run, mira), /has ended/);
+    await assert.rejects(service.runs.pause(run, mira), messagePattern(runEngineMessages.cannotPause));
   });
 });

@@ -1,10 +1,19 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { journalState } from '../../../../src/ui/activity/journalStates.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, destroyUpid, mira, target, tom, wish } from './deletionHarness.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
@@ -61,12 +70,15 @@ describe('the outcome of a change', () => {
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'stopped', exitstatus });
   };
 
-  it('is done when the guest has what was wanted', async () => {
+  it('is done when the guest has the desired settings', async () => {
     const item = await apply(update);
-    assert.deepEqual([item.outcome, item.message], ['done', 'Changed name, tags, net0.']);
+    assert.deepEqual(
+      [item.outcome, item.message],
+      ['done', applyResultMessages.changed({ keys: 'name, tags, net0' })],
+    );
   });
 
-  it('waits for the next start where Proxmox saved what a running guest cannot take', async () => {
+  it('is pending a restart when Proxmox saved a change that it cannot hot-plug', async () => {
     cluster.onWrite = async () => {
       pending([
         { key: 'name', value: 'web-9' },
@@ -77,20 +89,30 @@ describe('the outcome of a change', () => {
     };
     const item = await apply(update);
     assert.deepEqual([item.outcome, item.status], ['waits_for_restart', 'succeeded']);
-    assert.equal(item.message, 'Changed name, tags. net0 waits for the next start of the guest.');
+    assert.equal(
+      item.message,
+      `${applyResultMessages.changed({ keys: 'name, tags' })} ${applyResultMessages.pendingRestart({ keys: 'net0' })}`,
+    );
   });
 
-  it('names what was changed and what was not when Proxmox took a part', async () => {
+  it('lists the applied and the missing settings after a partial change', async () => {
     cluster.onWrite = async () => {
       pending([{ key: 'name', value: 'web-9' }]);
       throw error('hotplug problem');
     };
     const item = await apply(update);
     assert.deepEqual([item.outcome, item.status], ['partly_done', 'failed']);
-    assert.equal(item.message, 'Changed name. Not changed: tags, net0. Proxmox: hotplug problem.');
+    assert.equal(
+      item.message,
+      [
+        applyResultMessages.changed({ keys: 'name' }),
+        applyResultMessages.notChanged({ keys: 'tags, net0' }),
+        changeServiceMessages.proxmoxError({ error: 'hotplug problem' }),
+      ].join(' '),
+    );
   });
 
-  it('says that a refused change is saved and will apply itself', async () => {
+  it('reports that a failed change was saved as pending', async () => {
     cluster.onWrite = async () => {
       pending([
         { key: 'name', value: 'web-01', pending: 'web-9' },
@@ -101,18 +123,27 @@ describe('the outcome of a change', () => {
     };
     const item = await apply(update);
     assert.equal(item.outcome, 'waits_for_restart');
-    assert.match(item.message ?? '', /name, tags, net0 wait for the next start.*hotplug problem/);
+    assert.match(
+      item.message ?? '',
+      patternSequence(
+        messagePattern(applyResultMessages.pendingRestart, { keys: 'name, tags, net0' }),
+        /hotplug problem/,
+      ),
+    );
   });
 
-  it('is refused where nothing was changed', async () => {
+  it('is refused when nothing was changed', async () => {
     for (const status of [400, 500]) {
       cluster.onWrite = () => Promise.reject(error('no', status));
       const item = await apply(update);
-      assert.deepEqual([item.outcome, item.message], ['refused', 'Proxmox: no. Nothing was changed.']);
+      assert.deepEqual(
+        [item.outcome, item.message],
+        ['refused', applyResultMessages.updateFailed({ error: 'no' })],
+      );
     }
   });
 
-  it('is not known where the guest cannot be read after the change', async () => {
+  it('is unknown when the guest cannot be read afterward', async () => {
     cluster.onWrite = async () => {
       cluster.set('/nodes/pve1/qemu/106/pending', error('no quorum'));
       return null;
@@ -121,7 +152,7 @@ describe('the outcome of a change', () => {
     assert.deepEqual([item.outcome, item.status], ['unknown', 'outcome_unknown']);
   });
 
-  it('of a new guest tells warnings, a clean refusal and what is left', async () => {
+  it('distinguishes warnings, a clean failure and leftovers of a creation', async () => {
     taskEnds('WARNINGS: 2');
     const warned = await apply(create);
     assert.deepEqual([warned.outcome, warned.status], ['done_with_warnings', 'succeeded']);
@@ -135,10 +166,13 @@ describe('the outcome of a change', () => {
     };
     const left = await apply(create);
     assert.deepEqual([left.outcome, left.status], ['partly_done', 'failed']);
-    assert.match(left.message ?? '', /Guest 140 is there on pve1, locked \(create\)/);
+    assert.match(
+      left.message ?? '',
+      messagePattern(applyResultMessages.leftoverLockedGuest, { vmid: 140, node: 'pve1', lock: 'create' }),
+    );
   });
 
-  it('of a new guest never says that none was made while there is one', async () => {
+  it('never reports that no guest was created when one exists', async () => {
     const happens = (config: object) => {
       cluster.onWrite = async () => {
         cluster.hidden.add(140);
@@ -149,15 +183,18 @@ describe('the outcome of a change', () => {
     happens({ lock: 'create' });
     const begun = await apply(create);
     assert.equal(begun.outcome, 'partly_done');
-    assert.match(begun.message ?? '', /locked \(create\) and half made/);
+    assert.match(
+      begun.message ?? '',
+      messagePattern(applyResultMessages.leftoverLockedGuest, { lock: 'create' }),
+    );
     cluster.hidden.clear();
     happens({ name: 'web-4' });
     const same = await apply(create);
-    assert.match(same.message ?? '', /may be half made, or somebody else's: look at it/);
-    assert.doesNotMatch(same.message ?? '', /Remove it/);
+    assert.match(same.message ?? '', messagePattern(applyResultMessages.leftoverGuest));
+    assert.doesNotMatch(same.message ?? '', messagePattern(applyResultMessages.leftoverLockedGuest));
   });
 
-  it('of a new guest names the settings that it did not get', async () => {
+  it('lists the settings that a new guest did not get', async () => {
     taskEnds('OK');
     cluster.onWrite = async ({ method }) => {
       if (method === 'POST') return upid;
@@ -169,18 +206,23 @@ describe('the outcome of a change', () => {
     assert.equal(item.outcome, 'partly_done');
     assert.equal(
       item.message,
-      'The guest was made. Changed cores. Not changed: tags. Proxmox: hotplug problem.',
+      [
+        applyResultMessages.guestCreated(),
+        applyResultMessages.changed({ keys: 'cores' }),
+        applyResultMessages.notChanged({ keys: 'tags' }),
+        changeServiceMessages.proxmoxError({ error: 'hotplug problem' }),
+      ].join(' '),
     );
   });
 
-  describe('of a larger disk', () => {
+  describe('for a disk resize', () => {
     const grow: IntentDiff = {
       op: 'update',
       kind: 'qemu',
       payload: { vmid: 105, node: 'pve1', disk_gb: 64 },
     };
 
-    it('is looked up at the guest where the list of tasks proves nothing', async () => {
+    it('is read from the guest when the task list is inconclusive', async () => {
       cluster.set('/nodes/pve1/tasks', []);
       cluster.onWrite = async () => {
         cluster.setConfig('pve1', 'qemu', 105, { scsi0: 'local-lvm:vm-105-disk-0,size=64G' });
@@ -189,16 +231,22 @@ describe('the outcome of a change', () => {
       assert.equal((await apply(grow)).outcome, 'done');
     });
 
-    it('is not known when its worker died', async () => {
+    it('is unknown when the worker died', async () => {
       taskEnds('unexpected status');
       cluster.onWrite = async () => upid;
       const item = await apply(grow);
       assert.equal(item.outcome, 'unknown');
-      assert.match(item.message ?? '', /worker of its task died, and scsi0 has its former size/);
+      assert.match(
+        item.message ?? '',
+        patternSequence(
+          messagePattern(taskRunnerMessages.workerDied),
+          messagePattern(applyResultMessages.diskSizeUnchanged, { disk: 'scsi0' }),
+        ),
+      );
     });
   });
 
-  it('of a new guest follows the task that Proxmox began before it answered with an error', async () => {
+  it('follows a creation task that Proxmox started before it returned an error', async () => {
     cluster.tasksStartWithNextCall = true;
     taskEnds('OK');
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmcreate' }]);
@@ -211,7 +259,7 @@ describe('the outcome of a change', () => {
   });
 });
 
-describe('the outcome of an order without an answer', () => {
+describe('the outcome of an operation without a response', () => {
   const orderedFor = async (waitMs: number, then: (cluster: FakeCluster) => void = () => undefined) => {
     const { cluster, clock, service, store } = new DeletionHarness();
     cluster.onWrite = () => Promise.reject(lost());
@@ -223,15 +271,22 @@ describe('the outcome of an order without an answer', () => {
     return (await store.runs.find('r'))?.items[0];
   };
 
-  it('is what the guest shows, also when Proxmox begins with it later', async () => {
+  it('matches the state of the guest, even when Proxmox starts the task late', async () => {
     const item = await orderedFor(60_000, (cluster) => cluster.change(105, { status: 'running' }));
     assert.deepEqual([item?.status, item?.outcome], ['succeeded', 'done']);
   });
 
-  it('is not known, and never "nothing was done", while Proxmox may still begin', async () => {
+  it('is unknown, never "nothing changed", while Proxmox may still start the task', async () => {
     const item = await orderedFor(150_000);
     assert.equal(item?.outcome, 'unknown');
-    assert.match(item?.message ?? '', /no task for it yet\. It is stopped on pve1\. Look at it/);
+    assert.match(
+      item?.message ?? '',
+      patternSequence(
+        messagePattern(taskRunnerMessages.noTaskYet),
+        messagePattern(operationStepMessages.guestStatus, { state: 'stopped', node: 'pve1' }),
+        messagePattern(operationStepMessages.checkBeforeRetry),
+      ),
+    );
   });
 });
 
@@ -253,21 +308,30 @@ describe('the outcome of a destroy', () => {
     return { state, outcome, text: why ?? warning ?? '' };
   };
 
-  it('is done with warnings when disks may be left', async () => {
+  it('is done with warnings when disks may remain', async () => {
     const end = await ended('WARNINGS: 1', gone);
     assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
-    assert.match(end.text, /1 warning. Disks may be left: read the task's log/);
+    assert.match(
+      end.text,
+      patternSequence(
+        messagePattern(approvedActionMessages.deletedWithWarnings, { count: 1 }),
+        messagePattern(approvedActionMessages.disksMayRemain),
+      ),
+    );
   });
 
-  it('names the disks that Proxmox could not remove, also where it calls that a good end', async () => {
+  it('lists the disks that Proxmox could not remove, even when the task ends with OK', async () => {
     const line = "Could not remove disk 'local-lvm:vm-105-disk-0', check manually: lvremove error";
     harness.cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, [{ n: 1, t: line }]);
     const end = await ended('OK', gone);
     assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
-    assert.match(end.text, /could not remove local-lvm:vm-105-disk-0/);
+    assert.match(
+      end.text,
+      messagePattern(approvedActionMessages.disksRemain, { disks: 'local-lvm:vm-105-disk-0' }),
+    );
   });
 
-  it('is no failure when the guest is gone, whatever its task ended with', async () => {
+  it('is a success when the guest is gone, whatever the task status', async () => {
     for (const status of ['cleanup of replication failed', undefined]) {
       const end = await ended(status, gone);
       assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
@@ -276,29 +340,35 @@ describe('the outcome of a destroy', () => {
     }
   });
 
-  it('names the entry that is left when the disks are gone', async () => {
+  it('reports the remaining configuration when the disks are gone', async () => {
     const end = await ended('got timeout', () =>
       harness.cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', vmgenid: 'a-105', lock: 'destroyed' }),
     );
     assert.deepEqual([end.state, end.outcome], ['failed', 'partly_done']);
-    assert.match(end.text, /disks of guest 105 are gone and its entry is left on pve1/);
+    assert.match(end.text, messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }));
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
     assert.ok(entry);
-    assert.deepEqual([entry.message, journalState(entry).label], [end.text, 'partly done']);
+    assert.deepEqual(
+      [entry.message, journalState(entry).code],
+      [end.text, runStateMessages.partiallyCompleted.code],
+    );
   });
 
-  it('is none when the guest is still there, and not known when the worker died', async () => {
+  it('is empty when the guest still exists, and unknown when the worker died', async () => {
     const refused = await ended('VM is locked (backup)');
     assert.deepEqual([refused.state, refused.outcome], ['approved', null]);
-    assert.match(refused.text, /is locked.*nothing was destroyed/);
+    assert.match(
+      refused.text,
+      patternSequence(/is locked/, messagePattern(approvedActionMessages.notDeleted)),
+    );
     harness = new DeletionHarness();
     await harness.approved();
     const died = await ended('unexpected status');
     assert.deepEqual([died.state, died.outcome], ['failed', 'unknown']);
-    assert.match(died.text, /is not known/);
+    assert.match(died.text, messagePattern(approvedActionMessages.resultUnknown));
   });
 
-  describe('that broke off with the configuration as it was', () => {
+  describe('that failed with the configuration intact', () => {
     const disks = ['local-lvm:vm-105-disk-0', 'ceph:vm-105-disk-1'];
     beforeEach(async () => {
       harness = new DeletionHarness();
@@ -310,7 +380,7 @@ describe('the outcome of a destroy', () => {
       });
       await harness.approved();
     });
-    /** What the storages list afterwards; `null` where the token sees no disks. */
+    /** Fails the destroy with these volumes remaining; `null` if the token cannot see disks. */
     const endedWith = (listed: readonly string[] | null) =>
       ended("unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied", () => {
         for (const storage of ['local-lvm', 'ceph']) {
@@ -324,30 +394,36 @@ describe('the outcome of a destroy', () => {
         }
       });
 
-    it('is told by the disks that are left', async () => {
+    it('lists the deleted and the remaining disks', async () => {
       const part = await endedWith(disks.slice(1));
       assert.deepEqual([part.state, part.outcome], ['failed', 'partly_done']);
-      assert.match(part.text, /scsi0 is gone, and scsi1, its entry are left/);
+      assert.match(
+        part.text,
+        messagePattern(approvedActionMessages.someDisksDeleted, { deleted: 'scsi0', remaining: 'scsi1' }),
+      );
     });
 
-    it('has taken all disks when none is left', async () => {
+    it('reports when all disks were deleted', async () => {
       const all = await endedWith([]);
       assert.deepEqual([all.state, all.outcome], ['failed', 'partly_done']);
-      assert.match(all.text, /scsi0, scsi1 are gone, and its entry is left/);
+      assert.match(
+        all.text,
+        messagePattern(approvedActionMessages.allDisksDeleted, { deleted: 'scsi0, scsi1' }),
+      );
     });
 
-    it('leaves the approval when every disk is there', async () => {
+    it('keeps the approval when all disks remain', async () => {
       assert.equal((await endedWith(disks)).state, 'approved');
     });
 
-    it('is not known to who sees no disks', async () => {
+    it('is unknown when the token cannot see disks', async () => {
       const unreported = await endedWith(null);
       assert.deepEqual([unreported.state, unreported.outcome], ['failed', 'unknown']);
-      assert.match(unreported.text, /whether its disks are all there was not reported/);
+      assert.match(unreported.text, messagePattern(approvedActionMessages.disksUnknown));
     });
   });
 
-  it('waits for a guest that cannot be read when its task failed', async () => {
+  it('waits for an unreadable guest after its task failed', async () => {
     const status = harness.cluster.answers.get('/cluster/status');
     const end = await ended('got timeout', () => {
       gone();
@@ -361,7 +437,7 @@ describe('the outcome of a destroy', () => {
     assert.deepEqual((await harness.record()).outcome, 'done_with_warnings');
   });
 
-  it('is not known when the guest of a failed task stays unreadable', async () => {
+  it('is unknown when the guest of a failed task stays unreadable', async () => {
     const end = await ended('got timeout', () =>
       harness.cluster.set('/cluster/status', error('no answer in time')),
     );
@@ -372,7 +448,7 @@ describe('the outcome of a destroy', () => {
     assert.match(record.error ?? '', /got timeout/);
   });
 
-  it('is followed when it runs although Proxmox answered with an error', async () => {
+  it('follows a task that runs although Proxmox returned an error', async () => {
     harness.cluster.tasksStartWithNextCall = true;
     harness.cluster.onDestroy = () => Promise.reject(error('got lock timeout'));
     harness.tasksAre([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
@@ -388,7 +464,7 @@ describe('the outcome of a destroy', () => {
     );
   });
 
-  it('is not called undone after an error where the list of tasks proves nothing', async () => {
+  it('is not reported as unchanged after an error when the task list is inconclusive', async () => {
     harness.cluster.answers.delete('/nodes/pve1/time');
     harness.cluster.onDestroy = () => Promise.reject(error('got lock timeout'));
     const execution = harness.service.executor.execute(1, tom, target);
@@ -399,7 +475,7 @@ describe('the outcome of a destroy', () => {
     assert.equal((await harness.record()).state, 'succeeded');
   });
 
-  describe('that a stopped server did not send', () => {
+  describe('that a stopped aggregator did not send', () => {
     const stoppedAt = async (agoMs: number) => {
       const record = await harness.record();
       const nowMs = harness.clock.now();
@@ -419,34 +495,34 @@ describe('the outcome of a destroy', () => {
       return harness.record();
     };
 
-    it('goes on, with a look at the guest', async () => {
+    it('resumes after checking the guest again', async () => {
       assert.equal((await stoppedAt(30_000)).destroy_sent_at_ms !== null, true);
       assert.equal(harness.cluster.destroys.length, 1);
     });
 
     const held: readonly (readonly [string, RegExp, () => void, () => void])[] = [
       [
-        'its cluster is away',
-        /cannot be read/,
+        'its cluster is unreachable',
+        messagePattern(approvalRequestMessages.guestUnreadable),
         () => harness.cluster.set('/cluster/status', error('no route to host')),
         () => harness.cluster.set('/cluster/status', quorate),
       ],
       [
         'its cluster is not quorate',
-        /not known to be quorate/,
+        messagePattern(approvalRequestMessages.quorumUnconfirmed),
         () => harness.cluster.set('/cluster/status', [{ type: 'cluster', quorate: 0 }]),
         () => harness.cluster.set('/cluster/status', quorate),
       ],
       [
         'the guest is locked',
-        /is locked \(backup\)/,
+        messagePattern(approvalRequestMessages.guestLocked, { lock: 'backup' }),
         () => harness.cluster.change(105, { lock: 'backup' }),
         () => harness.cluster.change(105, { lock: undefined }),
       ],
     ];
     const quorate = new FakeCluster().answers.get('/cluster/status');
     for (const [what, reason, happens, passes] of held)
-      it(`stays approved while ${what}, says so, and goes on after that`, async () => {
+      it(`stays approved with the reason while ${what}, then resumes`, async () => {
         happens();
         const record = await stoppedAt(30_000);
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', 'tom']);
@@ -454,7 +530,7 @@ describe('the outcome of a destroy', () => {
         const steps = await harness.store.deletions.history(1);
         await harness.service.keeper.round();
         await harness.clock.advance(1_000);
-        assert.deepEqual(await harness.store.deletions.history(1), steps, 'the same is not said again');
+        assert.deepEqual(await harness.store.deletions.history(1), steps, 'the reason is not recorded twice');
         passes();
         await harness.service.keeper.round();
         await harness.clock.advance(1_000);
@@ -463,14 +539,14 @@ describe('the outcome of a destroy', () => {
 
     const stopped: readonly (readonly [string, RegExp, () => void, () => void])[] = [
       [
-        'the guest runs by now',
-        /is running/,
+        'the guest is now running',
+        messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }),
         () => harness.cluster.change(105, { status: 'running' }),
         () => harness.cluster.change(105, { status: 'stopped' }),
       ],
       [
-        'the key of who gave the order was revoked',
-        /^tom gave the order and has no key any more/,
+        'the key of the executing user was revoked',
+        messagePattern(approvalRequestMessages.executorKeyRevoked, { actor: 'tom' }),
         () => {
           harness.hasKeys = false;
         },
@@ -479,14 +555,14 @@ describe('the outcome of a destroy', () => {
         },
       ],
       [
-        'writing was switched off',
+        'write access was disabled',
         /./,
         () => (harness.settings = settingsWith({ writesEnabled: false })),
         () => (harness.settings = settingsWith()),
       ],
     ];
     for (const [what, reason, happens, passes] of stopped)
-      it(`stays approved for a person to execute when ${what}`, async () => {
+      it(`stays approved for a user to execute when ${what}`, async () => {
         happens();
         const record = await stoppedAt(30_000);
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', null]);
@@ -494,12 +570,12 @@ describe('the outcome of a destroy', () => {
         passes();
         await harness.service.keeper.round();
         await harness.clock.advance(1_000);
-        assert.equal(harness.cluster.destroys.length, 0, 'nobody gave another order');
+        assert.equal(harness.cluster.destroys.length, 0, 'no user executed it again');
         const again = await harness.service.executor.execute(1, tom, target);
         assert.deepEqual([again.state, again.error, harness.cluster.destroys.length], ['executing', null, 1]);
       });
 
-    it('does not go on when its approval no longer counts', async () => {
+    it('does not resume when its approval is no longer valid', async () => {
       harness = new DeletionHarness();
       harness.settings = settingsWith({ selfApprovalAllowed: true });
       await harness.service.deletions.request(harness.cluster, mira, wish);
@@ -508,10 +584,10 @@ describe('the outcome of a destroy', () => {
       harness.settings = settingsWith();
       const { state, error: why } = await stoppedAt(30_000);
       assert.deepEqual([state, harness.cluster.destroys.length], ['approved', 0]);
-      assert.match(why ?? '', /approved by the person who asked for it, which no longer counts/);
+      assert.match(why ?? '', messagePattern(approvalRequestMessages.selfApprovalRevoked));
     });
 
-    it('stays approved for a person when its cluster was away too long', async () => {
+    it('stays approved for a user to execute when the cluster was unreachable for too long', async () => {
       harness.cluster.set('/cluster/status', error('no route to host'));
       await stoppedAt(30_000);
       await harness.clock.advance(15 * 60_000);
@@ -519,10 +595,16 @@ describe('the outcome of a destroy', () => {
       await harness.clock.advance(1_000);
       const { state, executed_by: orderedBy, error: why } = await harness.record();
       assert.deepEqual([state, orderedBy], ['approved', null]);
-      assert.match(why ?? '', /no route to host.*15 minutes old by now. Execute it again/);
+      assert.match(
+        why ?? '',
+        patternSequence(
+          /no route to host/,
+          messagePattern(approvalRequestMessages.executionExpired, { minutes: 15 }),
+        ),
+      );
     });
 
-    it('stays approved and waits for a person when the order is old', async () => {
+    it('stays approved for a user to execute when the execution is too old', async () => {
       const record = await stoppedAt(3_600_000);
       assert.deepEqual([record.state, record.authorizer], ['approved', 'tom']);
       assert.deepEqual(harness.cluster.destroys, []);

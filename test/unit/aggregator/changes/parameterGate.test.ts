@@ -9,7 +9,7 @@ import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
 type Kind = 'qemu' | 'lxc';
 
-/** A value for each field of a payload that is about the guest's settings. */
+/** A sample value for each payload field that describes a guest setting. */
 const samples: Readonly<Record<string, unknown>> = {
   vmid: 140,
   node: 'pve1',
@@ -48,7 +48,7 @@ const samples: Readonly<Record<string, unknown>> = {
   },
 };
 
-/** Parameters that must not be reached by a declared intent, however it is written. */
+/** Parameters that an intent must never be able to set. */
 const harmful = [
   ...['delete', 'vmid', 'newid', 'target', 'archive', 'force', 'unique', 'restore', 'args', 'hookscript'],
   ...['cipassword', 'template', 'protection', 'skiplock', 'revert', 'lock', 'unused0', 'hostpci0', 'usb0'],
@@ -97,7 +97,7 @@ describe('the parameters that reach Proxmox', () => {
 
   for (const op of ['create', 'update'] as const)
     for (const kind of ['qemu', 'lxc'] as const)
-      it(`are all on the list, whichever field a ${kind} ${op} gives`, async () => {
+      it(`are all on the allowlist, for every field of a ${kind} ${op}`, async () => {
         let sent = 0;
         for (const [field, value] of Object.entries(samples)) {
           if (op === 'update' && (field === 'vmid' || field === 'node')) continue;
@@ -114,12 +114,13 @@ describe('the parameters that reach Proxmox', () => {
   for (const op of ['create', 'update'] as const)
     for (const kind of ['qemu', 'lxc'] as const)
       for (const list of ['disks', 'nics'] as const)
-        it(`are not chosen by a name in ${list} of a ${kind} ${op}`, async () => {
+        it(`cannot be chosen through a device key in ${list} of a ${kind} ${op}`, async () => {
           for (const field of ['slot', 'key', 'name'])
             for (const name of harmful) {
               const entry = { [field]: name, value: field === 'name' ? 'bridge=vmbr0' : 'scsi0' };
               const { calls, verdict } = await prepared(diffOf(op, kind, { [list]: [entry] }));
-              // `name` names a device only when it looks like one, and is an option of a container's card otherwise.
+              // `name` identifies a device only when it looks like a device key. Otherwise, it is an option of a
+              // container's interface.
               if (field === 'name') {
                 for (const { params } of calls)
                   assert.ok(!Object.hasOwn(params, name) || name === 'vmid', `${field} ${name}`);
@@ -149,12 +150,17 @@ describe('the parameters that reach Proxmox', () => {
       'device_twice',
     ],
     [
-      'a card among the disks',
+      'an interface among the disks',
       'qemu',
       { disks: [{ key: 'net0', value: 'virtio,bridge=vmbr0' }] },
       'device_not_offered',
     ],
-    ['a disk among the cards', 'qemu', { nics: [{ key: 'scsi1', value: 'ceph:1' }] }, 'device_not_offered'],
+    [
+      'a disk among the interfaces',
+      'qemu',
+      { nics: [{ key: 'scsi1', value: 'ceph:1' }] },
+      'device_not_offered',
+    ],
     [
       'a root volume of a virtual machine',
       'qemu',
@@ -181,22 +187,22 @@ describe('the parameters that reach Proxmox', () => {
       'device_option_unknown',
     ],
     [
-      'a disk that forgets what was written',
+      'a disk that discards writes',
       'qemu',
       { disks: [{ key: 'scsi1', value: 'ceph:1,snapshot=1' }] },
       'device_option_unknown',
     ],
-    ['a model that is none', 'qemu', { nics: [{ value: 'fast,bridge=vmbr0' }] }, 'device_option_unknown'],
+    ['an unknown model', 'qemu', { nics: [{ value: 'fast,bridge=vmbr0' }] }, 'device_option_unknown'],
   ];
   for (const [what, kind, payload, code] of refusals)
-    it(`are not made of ${what}`, async () => {
+    it(`are not built from ${what}`, async () => {
       for (const op of ['create', 'update'] as const) {
         const { calls, verdict } = await prepared(diffOf(op, kind, payload));
         assert.deepEqual([verdict.verdict, verdict.reason, calls.length], ['blocked', code, 0]);
       }
     });
 
-  it('are held to the list once more where they are sent, with nothing sent otherwise', async () => {
+  it('are checked against the allowlist again before they are sent', async () => {
     const config = '/nodes/pve1/qemu/105/config';
     const bad: readonly PreparedCall[] = [
       ...harmful

@@ -6,7 +6,7 @@ import { actorNamed, lost, settingsWith } from './fakeCluster.ts';
 
 const fiveMinutes = 5 * 60_000;
 
-describe('the mark of a deletion request', () => {
+describe('the pending-deletion tag', () => {
   let harness: DeletionHarness;
 
   const tags = (): string =>
@@ -23,7 +23,7 @@ describe('the mark of a deletion request', () => {
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
   });
 
-  it('is taken off once writing is on again, when a request was rejected while it was off', async () => {
+  it('is removed once write access returns, after a rejection without write access', async () => {
     harness.settings = settingsWith({ writesEnabled: false });
     assert.equal((await harness.service.deletions.reject(1, tom, 'no')).state, 'rejected');
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
@@ -37,7 +37,7 @@ describe('the mark of a deletion request', () => {
     assert.ok(harness.journal.lines.includes('proxbox deletion_request_unmark qemu/105 succeeded'));
   });
 
-  it('is taken off once the cluster is back, and not asked for again and again until then', async () => {
+  it('is removed once the cluster is reachable, with a delay between attempts', async () => {
     const status = harness.cluster.answers.get('/cluster/status');
     harness.cluster.set('/cluster/status', lost());
     await harness.service.deletions.reject(1, tom, 'no');
@@ -45,14 +45,14 @@ describe('the mark of a deletion request', () => {
     await round();
     assert.equal(harness.cluster.gets.length, asked);
     harness.cluster.set('/cluster/status', status);
-    // The pause is one of time that passes.
+    // The delay uses the monotonic clock, so changing the time has no effect.
     harness.clock.set(-3_600_000);
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.deepEqual([tags(), (await harness.record()).tagged], ['prod;db', 0]);
   });
 
-  it('is taken off a guest whose destroy failed, because nothing waits for a decision any more', async () => {
+  it('is removed after a failed destroy', async () => {
     await harness.service.deletions.approve(1, tom, target);
     await harness.service.executor.execute(1, tom, target);
     harness.taskIs({ status: 'stopped', exitstatus: 'unexpected status' });
@@ -62,7 +62,7 @@ describe('the mark of a deletion request', () => {
     assert.deepEqual([tags(), (await harness.record()).tagged], ['prod;db', 0]);
   });
 
-  it('is owed no longer when the guest is gone', async () => {
+  it('needs no removal when the guest is gone', async () => {
     harness.settings = settingsWith({ writesEnabled: false });
     await harness.service.deletions.reject(1, tom, 'no');
     harness.settings = settingsWith();
@@ -83,7 +83,7 @@ describe('the mark of a deletion request', () => {
     assert.deepEqual(await harness.store.deletions.marked(), []);
   });
 
-  it('is put on when the request is approved, if the cluster took no changes when it was asked for', async () => {
+  it('is added at approval if tagging failed at the time of the request', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
     const write = harness.cluster.onWrite;
     harness.cluster.onWrite = () =>
@@ -116,7 +116,7 @@ describe('the mark of a deletion request', () => {
     );
   });
 
-  it('is written only over what was read, and again when somebody else was faster', async () => {
+  it('is written with a digest, and retried after a concurrent change', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
     const path = '/nodes/pve1/qemu/105/config';
     const write = harness.cluster.onWrite;
@@ -136,7 +136,7 @@ describe('the mark of a deletion request', () => {
     assert.deepEqual([again.tagged, tags(), tries], [1, 'hot;proxbox-pending-deletion', 2]);
   });
 
-  it('is not written when it cannot be journaled', async () => {
+  it('is not written when the audit log is unavailable', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
     const begin = harness.journal.begin.bind(harness.journal);
     harness.journal.begin = (action) =>
@@ -145,7 +145,7 @@ describe('the mark of a deletion request', () => {
     assert.deepEqual([again.tagged, tags()], [0, 'prod;db']);
   });
 
-  it('may be there when the answer to setting it was lost', async () => {
+  it('is unknown when the response to setting it was lost', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
     harness.cluster.onWrite = () => Promise.reject(lost());
     const again = await harness.service.deletions.request(harness.cluster, mira, wish);

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
-describe('what a plan checks before it permits', () => {
+describe('the plan check', () => {
   let cluster: FakeCluster;
   beforeEach(() => {
     cluster = new FakeCluster();
@@ -38,13 +40,13 @@ describe('what a plan checks before it permits', () => {
 
   describe('of storages', () => {
     for (const status of ['unknown', 'inactive', undefined])
-      it(`blocks a new disk on one that is ${status ?? 'not told to be'} available`, async () => {
+      it(`blocks a new disk on a storage whose status is ${status ?? 'not reported'}`, async () => {
         changeRow('storage/pve1/local-lvm', { status });
         const verdict = await create({ storage: 'local-lvm', disk_gb: 8 });
         assert.deepEqual([verdict.verdict, verdict.reason], ['blocked', 'storage_unavailable']);
       });
 
-    it('blocks a container, a full clone and a disk of an update there, too', async () => {
+    it('also blocks a container, a full clone and an added disk on that storage', async () => {
       changeRow('storage/pve1/local-lvm', { status: 'unknown' });
       const container = await create(
         { storage: 'local-lvm', disk_gb: 8, ostemplate: 'local:vztmpl/debian.tar.zst' },
@@ -60,7 +62,7 @@ describe('what a plan checks before it permits', () => {
       assert.equal(grown.reason, 'storage_unavailable');
     });
 
-    it('asks the node that the guest is made on, not another that has it', async () => {
+    it("checks the storage on the guest's node, not on another", async () => {
       changeRow('storage/pve2/ceph', { status: 'unknown' });
       assert.equal((await create({ storage: 'ceph', disk_gb: 8 })).verdict, 'permitted');
       assert.equal(
@@ -93,7 +95,7 @@ describe('what a plan checks before it permits', () => {
       ['mp0', { disks: [{ key: 'mp0', value: 'local-lvm:subvol-201-disk-1,ro=1' }] }],
       ['rootfs', { disks: [{ key: 'rootfs', value: 'local-lvm:subvol-201-disk-0,ro=1' }] }],
     ] as const)
-      it(`blocks ${key}, which it takes only when it is off`, async () => {
+      it(`blocks ${key}, which requires a stop`, async () => {
         cluster.setConfig('pve2', 'lxc', 201, {
           hostname: 'dns',
           cores: 1,
@@ -104,12 +106,15 @@ describe('what a plan checks before it permits', () => {
         });
         const running = await update(payload);
         assert.deepEqual([running.verdict, running.reason], ['blocked', 'update_requires_vm_stop']);
-        assert.match(running.message ?? '', new RegExp(`^${key} can be changed only`));
+        assert.match(
+          running.message ?? '',
+          new RegExp(`^${messagePattern(planFindingMessages.requiresStop, { keys: key }).source}`),
+        );
         cluster.change(201, { status: 'stopped' });
         assert.notEqual((await update(payload)).verdict, 'blocked');
       });
 
-    it('does not block what it takes while it runs', async () => {
+    it('permits settings that can change while it runs', async () => {
       const verdict = await update({
         cores: 2,
         memory_mib: 1024,
@@ -129,12 +134,12 @@ describe('what a plan checks before it permits', () => {
     const added = (key: string) =>
       judge('update', 'qemu', { vmid: 106, node: 'pve1', disks: [{ key, value: 'ceph:8' }] });
 
-    it('permits what Proxmox attaches while it runs', async () => {
+    it('permits disks that can be hot-plugged', async () => {
       for (const key of ['scsi1', 'virtio0']) assert.equal((await added(key)).verdict, 'permitted');
       for (const key of ['sata0', 'ide0']) assert.equal((await added(key)).reason, 'update_requires_vm_stop');
     });
 
-    it('blocks it where the guest takes no disks while it runs', async () => {
+    it('blocks disks when disk hotplug is disabled', async () => {
       for (const [hotplug, verdict] of [
         ['0', 'blocked'],
         ['network,usb', 'blocked'],
@@ -144,14 +149,14 @@ describe('what a plan checks before it permits', () => {
         cluster.setConfig('pve1', 'qemu', 106, { name: 'web-01', hotplug, digest: 'd106' });
         assert.equal((await added('scsi1')).verdict, verdict, hotplug);
       }
-      // What the guest takes from its next start on says nothing of now.
+      // A pending hotplug setting does not apply yet.
       cluster.set('/nodes/pve1/qemu/106/pending', [{ key: 'hotplug', value: '0', pending: 'disk' }]);
       assert.equal((await added('scsi1')).verdict, 'blocked');
     });
   });
 
   describe('of a name', () => {
-    it('changes the hostname of a container, whichever of both words the wish has', async () => {
+    it('changes the hostname of a container from either name or hostname', async () => {
       for (const wish of [{ hostname: 'dns2' }, { name: 'dns2' }]) {
         const verdict = await judge('update', 'lxc', { vmid: 201, node: 'pve2', ...wish });
         assert.deepEqual(verdict.changes, [{ key: 'hostname', before: 'dns', after: 'dns2' }]);
@@ -159,7 +164,7 @@ describe('what a plan checks before it permits', () => {
       }
     });
 
-    it('changes the name of a virtual machine, and nothing when it has it', async () => {
+    it('changes the name of a VM only when it differs', async () => {
       const verdict = await judge('update', 'qemu', { vmid: 105, node: 'pve1', name: 'db-02' });
       assert.deepEqual(verdict.changes, [{ key: 'name', before: 'db-01', after: 'db-02' }]);
       assert.equal(
@@ -199,7 +204,7 @@ describe('what a plan checks before it permits', () => {
       (await create({ cloud_init: { user_data: userData }, storage: 'local-lvm', disk_gb: 8 })).calls[0]
         ?.params.cicustom;
 
-    it('names the part of a bare snippet, because Proxmox takes no other', async () => {
+    it('adds user= to a bare snippet reference, as Proxmox requires', async () => {
       assert.equal(await customOf('local:snippets/web.yaml'), 'user=local:snippets/web.yaml');
     });
 
@@ -208,7 +213,7 @@ describe('what a plan checks before it permits', () => {
         assert.equal(await customOf(`${part}=local:snippets/web.yaml`), `${part}=local:snippets/web.yaml`);
       });
 
-    it('takes no other word for a part', async () => {
+    it('rejects an unknown part name', async () => {
       assert.equal(
         (await create({ cloud_init: { user_data: 'other=local:snippets/x' } })).verdict,
         'blocked',

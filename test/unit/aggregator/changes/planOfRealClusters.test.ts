@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { asNetBoxMeans } from '../../../../src/aggregator/changes/netBoxWish.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { intentValidationMessages } from '../../../../src/contract/intent/intentValidationMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
-/* What Proxmox refuses only after it has made a part, or takes and then cannot start. */
+/* Covers what Proxmox rejects only after partial work, or accepts although the guest then cannot start. */
 describe('a plan', () => {
   let cluster: FakeCluster;
 
@@ -65,20 +69,20 @@ describe('a plan', () => {
     assert.match((await seen()) ?? '', /renamed/);
   });
 
-  it('knows a number that is taken by a guest the token may not see', async () => {
+  it('detects a VMID used by a guest that the token cannot see', async () => {
     cluster.hidden.add(140);
     assert.deepEqual(await codesOf(clone({})), ['vmid_taken']);
   });
 
-  it('is blocked alone where Proxmox does not say whether its number is free', async () => {
+  it('blocks only the change whose VMID availability cannot be read', async () => {
     const failure = new HttpFailure('httpError', 'pve1:8006', 'Internal Server Error', { httpStatus: 500 });
     cluster.set('/cluster/nextid?vmid=140', failure);
     const [unread, other] = await plan(clone({}), clone({ vmid: 141, name: 'web-5' }));
     assert.deepEqual([unread?.reason, other?.verdict], ['not_readable', 'permitted']);
-    assert.match(unread?.message ?? '', /Plan again when Proxmox answers/);
+    assert.match(unread?.message ?? '', messagePattern(planFindingMessages.dependencyUnreadable));
   });
 
-  it('takes for a template what its configuration calls one, although its node reports no figures', async () => {
+  it('recognizes a template by its configuration when its node reports no metrics', async () => {
     cluster.change(9000, { template: undefined, name: undefined, status: 'unknown' });
     assert.deepEqual(await codesOf(clone({})), []);
   });
@@ -99,7 +103,7 @@ describe('a plan', () => {
         assert.deepEqual(await codesOf(clone({})), []);
       });
 
-    it('is blocked when its disks are to lie on local storage there', async () => {
+    it('is blocked when the target storage is local to that node', async () => {
       assert.deepEqual(await codesOf(clone({ node: 'pve2', storage: 'local-lvm' })), [
         'clone_target_not_shared',
       ]);
@@ -139,14 +143,14 @@ describe('a plan', () => {
         assert.deepEqual([change?.verdict, change?.reason], ['blocked', 'network_invalid']);
       });
 
-    it('gives a new card the model that Proxmox asks for', async () => {
+    it('gives a new interface the model that Proxmox requires', async () => {
       const [change] = await plan(clone({ nics: [{ bridge: 'vmbr0' }] }));
       assert.equal(change?.calls[1]?.params.net0, 'virtio,bridge=vmbr0');
       const [added] = await plan(update({ nics: [{ key: 'net1', bridge: 'vmbr0' }] }));
       assert.equal(added?.calls[0]?.params.net1, 'virtio,bridge=vmbr0');
     });
 
-    it('blocks a card with a larger MTU than its bridge has, which Proxmox refuses or cannot start', async () => {
+    it('blocks an interface with a larger MTU than its bridge', async () => {
       const bridge = { type: 'bridge', bridge_ports: 'bond0.5' };
       cluster.set(
         '/nodes/pve1/network?type=any_bridge',
@@ -174,7 +178,16 @@ describe('a plan', () => {
       });
       for (const kind of ['lxc', 'qemu'] as const) {
         const [change] = await plan(card(kind, { bridge: 'vmbr0', mtu: 9000 }));
-        assert.match(change?.message ?? '', /net1: an MTU of 9000 is more than the 1500 of vmbr0 on pve1/);
+        assert.match(
+          change?.message ?? '',
+          messagePattern(planFindingMessages.mtuTooLarge, {
+            key: 'net1',
+            mtu: 9000,
+            max: 1500,
+            bridge: 'vmbr0',
+            node: 'pve1',
+          }),
+        );
         assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr0', mtu: 1500 })), []);
         assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr1', mtu: 9000 })), []);
         assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr2', mtu: 1500 })), ['mtu_too_large']);
@@ -183,7 +196,7 @@ describe('a plan', () => {
       assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', mtu: 1 })), []);
       assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), []);
       const moved = card('lxc', { key: 'net0', bridge: 'vmbr0' });
-      assert.deepEqual(await codesOf(moved), ['mtu_too_large'], 'it keeps what the card has');
+      assert.deepEqual(await codesOf(moved), ['mtu_too_large'], 'the interface keeps its MTU');
     });
 
     it('blocks a VLAN tag out of range and a bridge that the node does not have', async () => {
@@ -194,13 +207,13 @@ describe('a plan', () => {
         assert.deepEqual(await codesOf(diff), ['bridge_unknown']);
     });
 
-    it('says that bridges could not be checked', async () => {
+    it('warns when bridges could not be checked', async () => {
       cluster.set('/nodes/pve1/network?type=any_bridge', []);
       assert.deepEqual(await codesOf(clone({ nics: [{ bridge: 'vmbr7' }] })), ['bridges_unknown']);
     });
   });
 
-  describe('of room on a storage', () => {
+  describe('of storage space', () => {
     const disk = (vmid: number, size: number): IntentDiff => ({
       op: 'create',
       kind: 'qemu',
@@ -214,7 +227,7 @@ describe('a plan', () => {
       );
     };
 
-    it('warns on thin storage, where Proxmox makes the disk', async () => {
+    it('only warns on thin-provisioned storage', async () => {
       storage({ plugintype: 'lvmthin' });
       const plans = await plan(disk(141, 900), disk(142, 10));
       assert.deepEqual(
@@ -223,7 +236,7 @@ describe('a plan', () => {
       );
     });
 
-    it('asks whether ZFS reserves room, as it does not where Proxmox was installed on it', async () => {
+    it('checks whether a ZFS storage is sparse', async () => {
       storage({ plugintype: 'zfspool' });
       assert.equal((await plan(disk(141, 900)))[0]?.reason, 'storage_full');
       const container = { vmid: 142, node: 'pve1', name: 'n142', storage: 'local-lvm', disk_gb: 900 };
@@ -239,7 +252,7 @@ describe('a plan', () => {
       assert.equal((await plan(disk(141, 8)))[0]?.reason, 'storage_full');
     });
 
-    it('counts no disk that is not made', async () => {
+    it('does not count a blocked disk', async () => {
       const plans = await plan(disk(141, 900), disk(142, 10), disk(143, 95));
       assert.deepEqual(
         plans.map(({ reason }) => reason),
@@ -247,22 +260,22 @@ describe('a plan', () => {
       );
     });
 
-    it('takes a size of 0 for one that was not reported', async () => {
+    it('treats a size of 0 as not reported', async () => {
       storage({ maxdisk: 0 });
       assert.equal((await plan(disk(141, 8)))[0]?.reason, 'storage_room_unknown');
     });
   });
 
-  it('makes the disk of a clone as large as it says, however small that of its template is', async () => {
+  it('resizes the disk of a clone to the requested size, however small the template is', async () => {
     const [change] = await plan(clone({ disk_gb: 8192 }));
     assert.deepEqual(change?.calls[1]?.params, { disk: 'scsi0', size: '8192G' });
   });
 
-  describe('of disk_gb for a guest that exists', () => {
+  describe('of disk_gb for an existing guest', () => {
     const booting = (config: object) =>
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd', ...config });
 
-    it('means the disk that the guest boots from', async () => {
+    it('applies it to the boot disk', async () => {
       booting({
         boot: 'order=ide2;virtio0',
         ide2: 'none,media=cdrom',
@@ -274,26 +287,26 @@ describe('a plan', () => {
       assert.deepEqual(larger?.calls[0]?.params, { disk: 'virtio0', size: '64G' });
     });
 
-    it('takes the sum of all disks in megabytes, as NetBox keeps it', async () => {
+    it('accepts the total of all disks in MB, as NetBox stores it', async () => {
       booting({ sata0: 'ceph:vm-105-disk-0,size=32G' });
       for (const sum of [32_000, 32_768])
         assert.equal((await plan(update({ disk_gb: sum })))[0]?.no_change, true);
     });
 
-    it('is refused where it is unclear which disk is meant', async () => {
+    it('is blocked when the disk is ambiguous', async () => {
       booting({ scsi0: 'ceph:a,size=1G', scsi1: 'ceph:b,size=2G' });
       assert.deepEqual(await codesOf(update({ disk_gb: 4 })), ['disk_unclear']);
     });
   });
 
-  describe('of what Proxmox refuses about a guest as it is', () => {
-    it('blocks less memory than the minimum that the guest has', async () => {
+  describe('for a guest with conflicting settings', () => {
+    it('blocks a memory size below the balloon minimum', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', memory: 4096, balloon: 2048, digest: 'd' });
       assert.ok((await codesOf(update({ memory_mib: 1024 }))).includes('memory_below_balloon'));
       assert.ok(!(await codesOf(update({ memory_mib: 2048 }))).includes('memory_below_balloon'));
     });
 
-    it('blocks what a clone could not be set to, because of what it takes over from its template', async () => {
+    it('blocks settings that conflict with those a clone inherits', async () => {
       cluster.setConfig('pve1', 'qemu', 9000, { template: 1, memory: 4096, balloon: 2048 });
       assert.deepEqual(await codesOf(clone({ memory_mib: 1024 })), ['memory_below_balloon']);
       assert.deepEqual(await codesOf(clone({ memory_mib: 2048 })), []);
@@ -321,7 +334,7 @@ describe('a plan', () => {
         kind: 'lxc',
       });
 
-      it('lets volumes of a protected one grow, and adds none to it nor to its clone', async () => {
+      it('resizes the volumes of a protected container, but adds none to it or its clone', async () => {
         const existing = (payload: object): IntentDiff => ({
           op: 'update',
           kind: 'lxc',
@@ -333,7 +346,7 @@ describe('a plan', () => {
         }
       });
 
-      it('copies a local one to another node where the copy lies on shared storage', async () => {
+      it('clones a local template to shared storage on another node', async () => {
         assert.deepEqual(await codesOf(small({ node: 'pve2' })), ['template_not_reachable']);
         assert.deepEqual(await codesOf(small({ node: 'pve2', storage: 'ceph' })), []);
         const rows = cluster.answers.get('/cluster/resources') as { id?: string }[];
@@ -345,7 +358,7 @@ describe('a plan', () => {
       });
     });
 
-    it('blocks a snippet that the node does not have, without which the guest does not start', async () => {
+    it('blocks a snippet that the node does not have', async () => {
       const path = '/nodes/pve1/storage/local/content?content=snippets';
       const named = update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } });
       cluster.set(path, [{ volid: 'local:snippets/web.yaml' }]);
@@ -354,14 +367,14 @@ describe('a plan', () => {
       assert.ok((await codesOf(named)).includes('snippet_missing'));
     });
 
-    it('does not take snippets for missing that the token may not see', async () => {
+    it('does not report a snippet as missing when the token cannot list snippets', async () => {
       cluster.set('/nodes/pve1/storage/local/content?content=snippets', []);
       const [change] = await plan(update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } }));
       assert.deepEqual([change?.verdict, change?.reason], ['warning', 'snippet_unknown']);
       assert.match(change?.message ?? '', /Datastore\.Allocate/);
     });
 
-    it('blocks user data that names no snippet, which is refused once the clone is made', async () => {
+    it('blocks user data that is not a valid snippet reference', async () => {
       cluster.set('/nodes/pve1/storage/local/content?content=snippets', [{ volid: 'local:snippets/a.yaml' }]);
       const user = 'user=local:snippets/a.yaml';
       for (const user_data of [
@@ -376,7 +389,7 @@ describe('a plan', () => {
         );
     });
 
-    it('warns of what Proxmox takes and the guest cannot use or start with', async () => {
+    it('warns about settings that Proxmox accepts but the guest cannot use', async () => {
       const cloud_init = { user: 'ops' };
       assert.deepEqual(await codesOf(clone({ cloud_init })), ['no_cloud_init_drive']);
       assert.deepEqual(await codesOf(update({ cloud_init })), ['no_cloud_init_drive']);
@@ -400,7 +413,7 @@ describe('a plan', () => {
       assert.deepEqual(await codesOf(update({ cores: 9 })), ['cores_exceed_node']);
     });
 
-    it('blocks tags that the datacenter keeps from the token', async () => {
+    it('blocks tags that the datacenter options do not allow for the token', async () => {
       const tagged = (...tags: string[]) => codesOf(update({ tags }));
       cluster.set('/access/permissions', { '/': { 'Sys.Audit': 1 } });
       // Guest 105 has the tags db and prod.
@@ -427,7 +440,7 @@ describe('a plan', () => {
       for (const value of ['ceph:8', 'local-lvm:8,replicate=0']) assert.deepEqual(await added(value), []);
     });
 
-    it('blocks what its token may not do, above all after a clone was made', async () => {
+    it('blocks calls that the token lacks privileges for, including those after a clone', async () => {
       const usual = [
         'VM.Allocate',
         'VM.Clone',
@@ -450,15 +463,32 @@ describe('a plan', () => {
       const [change] = await plan(wanted);
       assert.equal(change?.reason, 'token_lacks_privilege');
       const lacks = change?.findings.map(({ message }) => message).join(' ') ?? '';
-      assert.match(lacks, /lacks VM\.Config\.Network on \/vms\/140, which it needs for net0/);
-      assert.match(lacks, /lacks SDN\.Use on \/sdn\/zones\/localnetwork\/vmbr0/);
+      assert.match(
+        lacks,
+        messagePattern(preflightMessages.privilegeMissing, {
+          privileges: 'VM.Config.Network',
+          path: '/vms/140',
+          purposes: 'net0',
+        }),
+      );
+      assert.match(
+        lacks,
+        messagePattern(preflightMessages.privilegeMissing, {
+          privileges: 'SDN.Use',
+          path: '/sdn/zones/localnetwork/vmbr0',
+        }),
+      );
       grant([...usual, 'VM.Config.Network'], { '/sdn/zones/localnetwork/vmbr0/5': { 'SDN.Use': 0 } });
       assert.deepEqual(await codesOf(wanted), [], 'the VLAN alone is enough');
       grant(usual, { '/storage/ceph': { 'Datastore.Audit': 1 } });
-      assert.deepEqual(await codesOf(clone({})), ['token_lacks_privilege'], 'no room for its disks');
+      assert.deepEqual(
+        await codesOf(clone({})),
+        ['token_lacks_privilege'],
+        'no privilege to allocate its disks',
+      );
       grant(['VM.Config.Disk'], { '/storage/local-lvm': { 'Datastore.Audit': 1 } });
       const larger = update({ disks: [{ key: 'scsi0', size_gib: 64 }] });
-      assert.deepEqual(await codesOf(larger), ['token_lacks_privilege'], 'no room for a larger disk');
+      assert.deepEqual(await codesOf(larger), ['token_lacks_privilege'], 'no privilege to enlarge the disk');
       const gone: IntentDiff = { op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } };
       assert.ok(
         (await codesOf(gone)).includes('token_lacks_privilege'),
@@ -466,7 +496,7 @@ describe('a plan', () => {
       );
     });
 
-    it('blocks a linked clone where the storage has none', async () => {
+    it('blocks a linked clone on a storage that does not support it', async () => {
       const path = '/nodes/pve1/qemu/9000/feature?feature=clone';
       const linked = clone({ full_clone: false });
       for (const [hasFeature, isBlocked] of [
@@ -479,7 +509,7 @@ describe('a plan', () => {
     });
   });
 
-  describe('that comes from the plugin of NetBox', () => {
+  describe('from the NetBox plugin', () => {
     const meant = (op: 'create' | 'update', payload: object): IntentDiff =>
       asNetBoxMeans({
         op,
@@ -487,7 +517,7 @@ describe('a plan', () => {
         payload: { vmid: op === 'create' ? 140 : 105, node: 'pve1', ...payload },
       });
 
-    it('has the size of its disks in MB, and in GB before NetBox 4.1', async () => {
+    it('reads disk sizes as MB, or as GB before NetBox 4.1', async () => {
       const made = { name: 'web-4', storage: 'ceph', memory: null, iso: null };
       for (const [disk_gb, size] of [
         [32_768, 'ceph:32'],
@@ -510,7 +540,7 @@ describe('a plan', () => {
       assert.deepEqual(larger?.calls[0]?.params, { disk: 'virtio0', size: '65G' });
     });
 
-    it('may repeat what the sync wrote there: processors of all sockets, and the first line of the notes', async () => {
+    it('accepts the total vCPU count and the first line of the notes that the sync wrote', async () => {
       cluster.setConfig('pve1', 'qemu', 105, {
         name: 'db-01',
         sockets: 2,
@@ -532,7 +562,7 @@ describe('a plan', () => {
       assert.equal((await plan(meant('update', without)))[0]?.no_change, true);
     });
 
-    it('may call the guest as NetBox does, and another one is no reason to refuse what else is wanted', async () => {
+    it('accepts the NetBox name, and applies other changes when that name is invalid', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db', memory: 2048, digest: 'd' });
       for (const name of ['db', 'db (2)'])
         assert.equal((await plan(meant('update', { name, memory: 2048 })))[0]?.no_change, true, name);
@@ -552,10 +582,10 @@ describe('a plan', () => {
       );
       assert.equal(gone?.reason, 'delete_routed_to_deletion_request');
       const [made] = await plan(meant('create', { name: 'db (2)' }));
-      assert.match(made?.message ?? '', /Proxmox takes letters, digits, dash and dot in a name, as in db-2/);
+      assert.match(made?.message ?? '', messagePattern(intentValidationMessages.invalidGuestName));
     });
 
-    it('limits no container that may use all processors of its node', async () => {
+    it('does not limit a container that can use all CPUs of its node', async () => {
       cluster.change(201, { maxcpu: 16 });
       cluster.setConfig('pve2', 'lxc', 201, { hostname: 'dns', digest: 'd' });
       const cores = async (wanted: number) => {
@@ -565,7 +595,7 @@ describe('a plan', () => {
       assert.deepEqual([await cores(16), await cores(2)], [[], ['2']]);
     });
 
-    it('may repeat how the guest was made, and has tags as people wrote them', async () => {
+    it('ignores repeated creation fields, and normalizes tag names', async () => {
       const [change] = await plan(
         meant('update', {
           iso: 'local:iso/debian-13.iso',
@@ -584,13 +614,13 @@ describe('a plan', () => {
     });
   });
 
-  it('compares memory in either form, and takes fields that the plugin sends as null', async () => {
+  it('compares memory in either syntax, and ignores null fields', async () => {
     cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', memory: 'current=4096', digest: 'd' });
     const [change] = await plan(update({ memory_mib: 4096, iso: null, description: null }));
     assert.equal(change?.no_change, true);
   });
 
-  it('knows what Proxmox takes for settings that are not there', async () => {
+  it("uses Proxmox's defaults for unset settings", async () => {
     cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd' });
     cluster.change(105, { status: 'running' });
     const [same] = await plan(update({ cores: 1, memory_mib: 512, onboot: false }));
@@ -598,7 +628,7 @@ describe('a plan', () => {
     assert.deepEqual(await codesOf(update({ cores: 2 })), ['update_requires_vm_stop']);
   });
 
-  describe('of a guest whose earlier change waits for the next start', () => {
+  describe('for a guest with pending changes', () => {
     beforeEach(() => {
       cluster.set('/nodes/pve1/qemu/105/pending', [
         { key: 'name', value: 'db-01' },
@@ -606,19 +636,24 @@ describe('a plan', () => {
       ]);
     });
 
-    it('does not say that the guest has it already', async () => {
+    it('does not report a pending value as active', async () => {
       const [change] = await plan(update({ cores: 4 }));
       assert.deepEqual([change?.no_change, change?.reason], [true, 'waits_for_restart']);
-      assert.match(change?.message ?? '', /cores is saved already and applies at the next start/);
+      assert.match(
+        change?.message ?? '',
+        messagePattern(planFindingMessages.alreadyPending, { keys: 'cores' }),
+      );
     });
 
-    it('shows what is in force beside what waits when that is taken back', async () => {
+    it('shows both the active and the pending value when it is changed back', async () => {
       const [change] = await plan(update({ cores: 2 }));
-      assert.deepEqual(change?.changes, [{ key: 'cores', before: '2 (4 from the next start)', after: '2' }]);
+      assert.deepEqual(change?.changes, [
+        { key: 'cores', before: planFindingMessages.pendingValue({ current: 2, pending: 4 }), after: '2' },
+      ]);
     });
   });
 
-  it('asks the guest itself whether it runs', async () => {
+  it('reads the run state from the guest itself', async () => {
     cluster.set('/nodes/pve1/qemu/105/status/current', { status: 'running' });
     assert.deepEqual(await codesOf(update({ cores: 8 })), ['update_requires_vm_stop']);
   });

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { FakeCluster, lost } from './fakeCluster.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
@@ -26,12 +28,12 @@ describe('reading the log of a task', () => {
     await assert.rejects(work, (error) => {
       assert.ok(error instanceof IntentRefusal);
       assert.equal(error.status, status);
-      assert.match(error.detail, /^lab: .* not affected/);
+      assert.match(error.detail, messagePattern(changeServiceMessages.taskLogUnreadable, { cluster: 'lab' }));
       return true;
     });
   };
 
-  it('tells its lines and how it ended', async () => {
+  it('returns its lines and exit status', async () => {
     logIs(['one', 'TASK OK']);
     const log = await readTaskLog(cluster, upid, clock);
     assert.deepEqual(
@@ -40,13 +42,13 @@ describe('reading the log of a task', () => {
     );
   });
 
-  it('tells the end of a long one', async () => {
+  it('returns the end of a long log', async () => {
     logIs(Array.from({ length: 3_500 }, (_, index) => `line ${index}`));
     const log = await readTaskLog(cluster, upid, clock);
     assert.deepEqual([log.lines.length, log.lines.at(-1), log.left_out], [2_000, 'line 3499', 'beginning']);
   });
 
-  it('takes out secrets, also those of several lines, and what steers a terminal', async () => {
+  it('removes secrets, including multiline ones, and terminal control characters', async () => {
     logIs([
       'qm set 140 --cipassword: hunter2secret',
       'PVEAPIToken=root@pam!x=11111111-2222-3333-4444-555555555555',
@@ -62,13 +64,13 @@ describe('reading the log of a task', () => {
       assert.ok(!text.includes(secret), secret);
   });
 
-  it('does not call a task ended whose state was not understood', async () => {
+  it('does not report a task with an unrecognized status as stopped', async () => {
     logIs(['one']);
     cluster.set(`${base}/status`, { status: 'dancing', exitstatus: null });
     assert.equal((await readTaskLog(cluster, upid, clock)).state, 'unknown');
   });
 
-  it('says who does not tell, and that the task is not affected', async () => {
+  it('names the cluster in the error when the log cannot be read', async () => {
     logIs(['one']);
     cluster.set(`${base}/status`, lost());
     await refusedWith(readTaskLog(cluster, upid, clock), 502);
@@ -77,7 +79,7 @@ describe('reading the log of a task', () => {
     await refusedWith(readTaskLog(cluster, upid, clock), 502);
   });
 
-  it('has a deadline', async () => {
+  it('times out', async () => {
     const silent = {
       ...cluster,
       key: 'lab',
@@ -88,7 +90,7 @@ describe('reading the log of a task', () => {
     await reading;
   });
 
-  it('stops reading a log that has no end', async () => {
+  it('stops reading an endless log', async () => {
     const rows = Array.from({ length: 1_000 }, (_, n) => ({ n, t: 'again' }));
     let isLogAsked = false;
     const endless = {

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, refused, tom } from './deletionHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 const container = { vmid: 201, node: 'pve2', kind: 'lxc' } as const;
 const path = '/nodes/pve2/lxc/201/config';
 
-/**
- * Whoever makes a container anew from the same description gets the same name, disks and MAC address under the same number.
- */
-describe('a container that was made anew under its number', () => {
+/** A container recreated from the same document gets the same VMID, name, disks and MAC address. */
+describe('a container recreated with the same VMID', () => {
   const lena = actorNamed('lena', ['view', 'intent_delete_lxc']);
   let harness: DeletionHarness;
 
@@ -28,21 +30,27 @@ describe('a container that was made anew under its number', () => {
     });
   });
 
-  it('is not destroyed by the approval of the one before', async () => {
+  it('is not destroyed under the approval for its predecessor', async () => {
     await harness.service.deletions.approve(1, tom, container);
     makeAnew();
     const refusal = await refused(harness.service.executor.execute(1, tom, container), 409, 'guest_replaced');
-    assert.match(refusal.detail, /lost the mark of this request.*Nothing was destroyed/);
+    assert.match(
+      refusal.detail,
+      patternSequence(
+        messagePattern(approvalRequestMessages.tagLost),
+        messagePattern(approvedActionMessages.notDeleted),
+      ),
+    );
     assert.deepEqual(harness.cluster.destroys, []);
   });
 
-  it('is not approved, and is shown as another one', async () => {
+  it('cannot be approved, and is shown as replaced', async () => {
     makeAnew();
     assert.equal((await harness.service.deletions.compare(1)).live, 'replaced');
     await refused(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
   });
 
-  it('is the same one as long as it has its mark, whatever other tags it got', async () => {
+  it('counts as the same guest while it has the pending-deletion tag', async () => {
     harness.cluster.set(path, { ...config(), tags: 'dns proxbox-pending-deletion' });
     await harness.service.deletions.approve(1, tom, container);
     await harness.service.executor.execute(1, tom, container);

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import type { GoodEnd } from '../../../../src/aggregator/changes/approvals/actions/guardedAction.ts';
 import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
 import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import type { DeletionRecord } from '../../../../src/aggregator/store/deletionRepository.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { FakeCluster } from './fakeCluster.ts';
 
-/** What is told of a guest that ran before its rollback. */
-describe('the end of a rollback', () => {
+/** Covers guests that were running before their rollback. */
+describe('the result of a rollback', () => {
   let cluster: FakeCluster;
   let clock: FakeClock;
   beforeEach(() => {
@@ -26,16 +30,16 @@ describe('the end of a rollback', () => {
   };
   const seen = (sinceEndS: number): GoodEnd => ({ warnings: 0, sinceS: sinceEndS + 5, sinceEndS });
 
-  it('is waited for while the guest may still come up, and not for ever', async () => {
+  it('waits a limited time for the guest to start', async () => {
     const record = await of('qemu', 105);
     assert.equal(await rollBackGuest.endWell(record, seen(60), cluster), null);
     assert.deepEqual(await rollBackGuest.endWell(record, seen(200), cluster), {
       outcome: 'done_with_warnings',
-      message: 'The guest was rolled back. It ran before and is stopped now. Start it.',
+      message: `${approvedActionMessages.rolledBack()} ${approvedActionMessages.notRestarted({ status: 'stopped' })}`,
     });
   });
 
-  it('is waited for as long as the start is under way', async () => {
+  it('waits as long as the start task is running', async () => {
     const record = await of('qemu', 105);
     const upid = 'UPID:pve1:0001:0002:69200000:qmstart:105:root@pam:';
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmstart', starttime: clock.now() / 1000 }]);
@@ -47,21 +51,27 @@ describe('the end of a rollback', () => {
     cluster.set(status, { status: 'stopped', exitstatus: 'got timeout' });
     assert.match(
       (await rollBackGuest.endWell(record, seen(500), cluster))?.message ?? '',
-      /stopped now\. Start it\. Its task on pve1 failed: got timeout\./,
+      patternSequence(
+        messagePattern(approvedActionMessages.notRestarted, { status: 'stopped' }),
+        messagePattern(changeServiceMessages.haTaskFailed, { node: 'pve1', error: 'got timeout' }),
+      ),
     );
   });
 
-  it('says that nobody knows whether the guest runs when it cannot be read', async () => {
+  it('warns when the state of the guest cannot be read', async () => {
     const record = await of('qemu', 105);
     cluster.set('/cluster/resources', new HttpFailure('timeout', 'lab', 'no answer'));
     assert.equal(await rollBackGuest.endWell(record, seen(60), cluster), null);
     assert.match(
       (await rollBackGuest.endWell(record, seen(200), cluster))?.message ?? '',
-      /rolled back\. It ran before, and whether it runs again cannot be read: no answer/,
+      patternSequence(
+        messagePattern(approvedActionMessages.rolledBack),
+        messagePattern(approvedActionMessages.restartUnknown, { error: 'no answer' }),
+      ),
     );
   });
 
-  it('is no refusal where only the start was refused', async () => {
+  it('is not a failure when only the start failed', async () => {
     const record = await of('lxc', 201);
     const live = await readLiveGuest(cluster.api, 'lxc', 201, 0);
     assert.ok(!('gone' in live));
@@ -69,7 +79,7 @@ describe('the end of a rollback', () => {
       rollBackGuest.judge(record, live, { kind: 'task_failed', message }, cluster);
     assert.deepEqual(await end('CT 201 already running'), {
       outcome: 'done_with_warnings',
-      message: 'The guest was rolled back, and something failed after it: CT 201 already running. It runs.',
+      message: `${approvedActionMessages.failedAfterRollback({ error: 'CT 201 already running' })} ${approvedActionMessages.guestRunning()}`,
     });
     assert.equal((await end("snapshot 's' does not exist")).outcome, 'refused');
   });

@@ -12,7 +12,7 @@ const diffs: readonly IntentDiff[] = [
   { op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' }, reason: 'decommissioned' },
 ];
 
-/** A Proxmox in which writes take effect, creations after a while. */
+/** Returns a fake cluster in which writes take effect, and creations take some time. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
   cluster.tellsTime('pve1', clock);
@@ -34,7 +34,7 @@ function worldOf(clock: FakeClock): World {
   return { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
 }
 
-describe('a process that is killed while it applies', () => {
+describe('a process that is killed during an apply', () => {
   const mira = actorNamed('mira');
 
   const command = { runUuid: 'run-1', planHash: null, diffs };
@@ -44,18 +44,18 @@ describe('a process that is killed while it applies', () => {
     );
 
   for (const diesAfter of [false, true]) {
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact leaves a run that ended, with each change reported as it is`, async () => {
+    it(`finishes the run and reports each change correctly, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
         const { died, world, run } = await story(contacts, diesAfter);
         if (!died) break;
-        const where = `killed at contact ${contacts}`;
+        const where = `killed at I/O call ${contacts}`;
         const { cluster, store, journal } = world;
         const sent = (path: string): number =>
           cluster.writes.filter((write) => write.path === path && write.params.tags !== 'prod;db').length;
         const open = journal.entries.filter(({ result }) => result === null);
-        assert.deepEqual(open, [], `${where}: left open in the journal`);
+        assert.deepEqual(open, [], `${where}: an audit log entry is still open`);
         const requests = await store.deletions.list({ limit: 10 });
         const reported = [sent('/nodes/pve1/qemu'), sent('/nodes/pve1/qemu/106/config'), requests.length];
         assert.ok(
@@ -85,13 +85,13 @@ describe('a process that is killed while it applies', () => {
           const change = `${where}: change ${index} ended ${status}`;
           ends.add(`${diffs[index]?.op} ${status}`);
           if (status === 'cancelled' || status === 'failed')
-            assert.equal(reported[index], 0, `${change}, and Proxmox was told`);
-          else assert.equal(reported[index], 1, `${change}, and nobody was told`);
+            assert.equal(reported[index], 0, `${change}, but Proxmox received the call`);
+          else assert.equal(reported[index], 1, `${change}, but Proxmox received no call`);
           if (index === 2) assert.equal(deletionRequestId, requests[0]?.id ?? null, change);
         }
       }
-      assert.ok(contacts > 40, `only ${contacts} moments were tried`);
-      // Each kind of end must have been seen, or the test has lost its grip.
+      assert.ok(contacts > 40, `only ${contacts} crash points were tested`);
+      // Every possible result must occur, or the test no longer covers the crash points.
       assert.deepEqual([...ends].sort(), [
         'create cancelled',
         'create failed',

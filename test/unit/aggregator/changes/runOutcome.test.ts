@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { runCompletion } from '../../../../src/aggregator/changes/runs/runView.ts';
 
-describe('what the journal says of a run', () => {
+describe('the audit log result of a run', () => {
   const done = { status: 'succeeded', outcome: 'done' } as const;
   const waits = { status: 'succeeded', outcome: 'waits_for_restart' } as const;
   const warned = { status: 'succeeded', outcome: 'done_with_warnings' } as const;

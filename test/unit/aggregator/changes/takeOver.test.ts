@@ -10,7 +10,7 @@ const diffs: readonly IntentDiff[] = [
   { op: 'update', kind: 'qemu', payload: { vmid: 106, node: 'pve1', tags: ['web'] } },
 ];
 
-describe('a run whose lease ended', () => {
+describe('a run whose lease has expired', () => {
   let harness: DeletionHarness;
 
   const createTaskIs = (status: object): void => {
@@ -33,14 +33,14 @@ describe('a run whose lease ended', () => {
     createTaskIs({ status: 'running' });
     await service.apply.start(cluster, actorNamed('mira'), { runUuid: 'run-1', planHash: null, diffs });
     await settle();
-    // The store forgets to renew, as one does that is away for a while.
+    // Lease renewals fail, as during a store outage.
     const { change } = harness.store.runs;
-    harness.store.runs.change = () => Promise.reject(new Error('the store is away'));
+    harness.store.runs.change = () => Promise.reject(new Error('the store is unavailable'));
     await harness.clock.advance(60_000);
     harness.store.runs.change = change;
   });
 
-  it('is not taken from itself by the process that is at work on it', async () => {
+  it('is not taken over by the process that is still working on it', async () => {
     await harness.service.keeper.round();
     await harness.clock.advance(3_000);
     assert.deepEqual(await statuses(), ['running', 'queued']);
@@ -49,7 +49,7 @@ describe('a run whose lease ended', () => {
     assert.deepEqual(await statuses(), ['succeeded', 'succeeded']);
   });
 
-  it('is left alone by its first process once another has it', async () => {
+  it('is abandoned by its first process once another has taken it over', async () => {
     const other = harness.process('one');
     await other.keeper.round();
     await harness.clock.advance(15_000);
@@ -91,7 +91,7 @@ describe('a destroy whose call takes longer than a lease', () => {
     assert.equal((await executing).upid, destroyUpid);
   });
 
-  it('and is not taken from itself when the store could not renew it', async () => {
+  it('is not taken over by its own process when the lease could not be renewed', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
     await harness.service.keeper.round();
@@ -101,7 +101,7 @@ describe('a destroy whose call takes longer than a lease', () => {
     assert.equal((await executing).upid, destroyUpid);
   });
 
-  it('is answered with the present record when another process has it by then', async () => {
+  it('returns the current record when another process has taken it over', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
     harness.cluster.set('/nodes/pve1/tasks', lost());

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, mira, wish } from './deletionHarness.ts';
 
-describe('what a destroy takes along', () => {
+describe('the side effects of a destroy', () => {
   let harness: DeletionHarness;
 
   beforeEach(async () => {
@@ -14,7 +18,7 @@ describe('what a destroy takes along', () => {
 
   const compare = () => harness.service.deletions.compare(1);
 
-  it('names replication jobs, and backup jobs by what is left of them', async () => {
+  it('include replication jobs and backup jobs', async () => {
     harness.cluster.set('/cluster/replication', [
       { id: '105-0', guest: 105, target: 'pve2' },
       { id: '106-0', guest: 106, target: 'pve2' },
@@ -28,14 +32,14 @@ describe('what a destroy takes along', () => {
     assert.deepEqual(
       (await compare()).along?.map(({ message }) => message),
       [
-        'Replication job 105-0 to pve2 is removed.',
-        'Backup job nightly had only this guest and is removed.',
-        'Backup job weekly keeps 2 of 3 guests.',
+        approvalRequestMessages.replicationJobRemoved({ id: '105-0', target: 'pve2' }),
+        approvalRequestMessages.backupJobRemoved({ id: 'nightly' }),
+        approvalRequestMessages.backupJobReduced({ id: 'weekly', remaining: 2, total: 3 }),
       ],
     );
   });
 
-  it('is not reported rather than nothing when it cannot be read', async () => {
+  it('are unknown rather than empty when they cannot be read', async () => {
     harness.cluster.set(
       '/cluster/backup',
       new HttpFailure('forbidden', 'pve1', 'Permission check failed', { httpStatus: 403 }),
@@ -43,7 +47,7 @@ describe('what a destroy takes along', () => {
     assert.equal((await compare()).along, null);
   });
 
-  describe('of HA rules', () => {
+  describe('on HA rules', () => {
     const ruleWith = async (installed: unknown) => {
       harness = new DeletionHarness();
       harness.cluster.set('/nodes/pve1/apt/versions', installed);
@@ -56,29 +60,29 @@ describe('what a destroy takes along', () => {
       { Package: 'pve-ha-manager', OldVersion: installed, Version: '9.9.9' },
     ];
 
-    it('follows the version that is installed', async () => {
-      const gone = 'removed: Rule keep-db loses its only resource and is deleted with it.';
+    it('depend on the installed HA version', async () => {
+      const gone = `removed: ${preflightMessages.emptyRuleDeleted({ rule: 'keep-db' })}`;
       for (const newer of ['5.0.7', '5.0.10', '5.1.0-1'])
         assert.equal(await ruleWith(version(newer)), gone, newer);
       for (const older of ['5.0.6', '5.0.4-2', '4.0.7'])
         assert.match(
           await ruleWith(version(older)),
-          /^changed: .* it stays, and holds for the next guest/,
+          patternSequence(/^changed: /, messagePattern(preflightMessages.emptyRuleRemains)),
           older,
         );
     });
 
-    it('names both where the version may not be seen', async () => {
+    it('cover both cases when the version cannot be read', async () => {
       const forbidden = new HttpFailure('forbidden', 'pve1', 'Permission check failed', { httpStatus: 403 });
       for (const hidden of [forbidden, [], { odd: 1 }])
         assert.match(
           await ruleWith(hidden),
-          /^removed: .*deleted with it\. Before pve-ha-manager 5\.0\.7 it stays/,
+          patternSequence(/^removed: /, messagePattern(preflightMessages.emptyRuleMayRemain)),
         );
     });
   });
 
-  describe('beside the last backup', () => {
+  describe('and the latest backup', () => {
     beforeEach(() => {
       const { cluster } = harness;
       const rows = cluster.answers.get('/cluster/resources') as object[];
@@ -96,7 +100,7 @@ describe('what a destroy takes along', () => {
     const backups = (node: string, storage: string, answer: unknown): void =>
       harness.cluster.set(`/nodes/${node}/storage/${storage}/content?content=backup&vmid=105`, answer);
 
-    it('is the newest of all storages, a shared one read once', async () => {
+    it('is the newest on any storage, with a shared storage read once', async () => {
       backups('pve2', 'pbs', [{ volid: 'a', vmid: 105, ctime: 100 }]);
       backups('pve2', 'dumps', [
         { volid: 'b', vmid: 105, ctime: 300 },
@@ -105,7 +109,7 @@ describe('what a destroy takes along', () => {
       assert.deepEqual((await compare()).last_backup, { state: 'found', at: 300, storage: 'dumps' });
     });
 
-    it('tells none that is visible from not known', async () => {
+    it('distinguishes no visible backup from an unknown result', async () => {
       backups('pve2', 'pbs', []);
       backups('pve2', 'dumps', []);
       assert.equal((await compare()).last_backup?.state, 'none_visible');

@@ -13,7 +13,7 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
     intent: service,
     clusterOf: async () => cluster,
   });
-  // An approval is what is looked for, so the guest need not be destroyed.
+  // Only the approval matters, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new IntentRefusal(409, 'not_executed', ''));
   for (const attempt of [
     () => netbox.carryOut(77, target, actor),

@@ -86,13 +86,13 @@ describe('a bulk run whose preconditions do not hold', () => {
     assert.equal(await stateIn(2), 'done failed failed');
   });
 
-  it('can be cancelled while it waits', async () => {
+  it('can be canceled while it waits', async () => {
     const { engine, stateIn } = await start('no_quorum');
     await engine.cancel('r', actor);
     assert.equal(await stateIn(2), 'done cancelled cancelled');
   });
 
-  it('fails at once when it was never interrupted, unless the journal is what failed', async () => {
+  it('fails immediately when it was never interrupted, unless the audit log is unavailable', async () => {
     assert.equal(
       await (await start('no_quorum', { wasInterrupted: false })).stateIn(1),
       'done failed failed',

@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
 import { afterChange } from '../../../../src/ha/checks/afterChange.ts';
 import type { NotCurrent } from '../../../../src/ha/checks/finding.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 import { pictureWith, rule } from '../pictureBuilders.ts';
 
 const strict = (name: string, node: string, ...resources: string[]): HaRule =>
   rule(name, { kind: 'nodeAffinity', strict: true, nodes: [{ name: node, priority: 0 }], resources });
 
-/** What comes of rules on three nodes with one guest each, which have the rules `before` now. */
+/** Predicts a change from the rules `before` to `rules`, on three nodes with one guest each. */
 function outlook(
   rules: readonly HaRule[],
   before: readonly HaRule[] = [],
@@ -25,8 +26,8 @@ function outlook(
   };
 }
 
-describe('what comes of a change in HA', () => {
-  it('are moves, and what is to find fault with once they are over', () => {
+describe('the prediction of an HA configuration change', () => {
+  it('lists the moves and the findings after them', () => {
     assert.deepEqual(outlook([strict('db', 'pve3', 'vm:101')]), {
       moves: ['vm:101 pve3'],
       doubt: null,
@@ -35,12 +36,12 @@ describe('what comes of a change in HA', () => {
     });
   });
 
-  it('is nothing when all is in place already', () => {
+  it('is empty if the placement already satisfies the change', () => {
     const apart = rule('a', { affinity: 'negative', resources: ['vm:101', 'vm:102'] });
     assert.deepEqual(outlook([apart]), { moves: [], doubt: null, added: [], mended: [] });
   });
 
-  it('names rules that HA would leave out', () => {
+  it('reports rules that HA would ignore', () => {
     const resources = ['vm:101', 'vm:102'];
     const rules = [
       rule('a', { affinity: 'negative', resources }),
@@ -50,8 +51,8 @@ describe('what comes of a change in HA', () => {
     assert.deepEqual(outlook(rules.slice(0, 1), rules).mended, ['rule-infeasible']);
   });
 
-  it('is not known of a cluster that nobody could read', () => {
+  it('is unknown for a cluster with stale data', () => {
     const { moves, doubt } = outlook([strict('db', 'pve3', 'vm:101')], [], 'stale');
-    assert.deepEqual([moves, doubt], [[], 'What HA would move is not known: not everything was read.']);
+    assert.deepEqual([moves, doubt], [[], predictionMessages.changeEffectUnknown()]);
   });
 });

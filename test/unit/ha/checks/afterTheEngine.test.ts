@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding } from '../../../../src/ha/checks/finding.ts';
 import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { randomCluster } from '../randomClusters.ts';
 
 const placementCodes = new Set([
@@ -12,7 +14,7 @@ const placementCodes = new Set([
   'not-on-best-node',
 ]);
 
-/** What is found wrong with where services are. */
+/** Returns the placement warnings of a cluster. */
 function misplaced(picture: ClusterPicture): Finding[] {
   const found = findFindings({
     picture,
@@ -24,11 +26,13 @@ function misplaced(picture: ClusterPicture): Finding[] {
   return found.filter(({ code, severity }) => placementCodes.has(code) && severity === 'warning');
 }
 
-/** Found standing because another rule is in the way, which HA cannot mend. */
-const isBlocked = ({ explanation }: Finding): boolean => explanation.includes('must not be with it');
+/** Returns whether another rule prevents HA from fixing the finding. */
+const isBlocked = ({ explanation }: Finding): boolean =>
+  messagePattern(checkMessages.affinityBlocked).test(explanation) ||
+  messagePattern(checkMessages.allowedNodesBlocked).test(explanation);
 
-describe('findings and the engine', () => {
-  it('agree: what HA can mend is wrong before it worked and right after, in 120 clusters', () => {
+describe('HA checks compared with the engine', () => {
+  it('report no fixable placement problem after the engine has run, in 120 clusters', () => {
     let before = 0;
     for (let seed = 1; seed <= 120; seed += 1) {
       const { nodes, homes, play, picture } = randomCluster(seed, { priorities: true });

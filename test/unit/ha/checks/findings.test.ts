@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import type { HaRule } from '../../../../src/contract/model/placement.ts';
+import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, FindingCode, FindingsInput } from '../../../../src/ha/checks/finding.ts';
+import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
 
 const minuteMs = 60_000;
+const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 
 function inputOf(picture: Partial<ClusterPicture>, over: Partial<FindingsInput> = {}): FindingsInput {
   return {
@@ -36,8 +40,8 @@ const apart = (name: string, ...resources: string[]): HaRule =>
   rule(name, { affinity: 'negative', resources });
 const together = (name: string, ...resources: string[]): HaRule => rule(name, { resources });
 
-describe('findings at rest', () => {
-  it('are none on a cluster that is as it should be', () => {
+describe('HA placement checks', () => {
+  it('report nothing for a healthy cluster', () => {
     assert.deepEqual(find({}), []);
     assert.deepEqual(
       find({ rules: [strict('db', on('pve1', 'pve2'), 'vm:101'), apart('a', 'vm:101', 'vm:102')] }),
@@ -45,34 +49,46 @@ describe('findings at rest', () => {
     );
   });
 
-  it('name a resource outside of its strict nodes, with rule and node', () => {
+  it('report a resource outside its strict nodes, with the rule and the node', () => {
     const found = only(find({ rules: [strict('db', on('pve2', 'pve3'), 'vm:101')] }));
     assert.deepEqual(
-      [found.code, found.severity, found.title],
-      ['outside-strict-nodes', 'warning', 'vm:101 runs on pve1, which is not allowed'],
+      [found.code, found.severity, found.params],
+      ['outside-strict-nodes', 'warning', { sid: 'vm:101', node: 'pve1' }],
     );
-    assert.match(found.explanation, /Rule db allows only pve2 and pve3/);
+    assert.equal(
+      found.explanation,
+      checkMessages.allowsOnly({ rule: ruleLabel('db'), nodes: 'pve2 and pve3' }),
+    );
     assert.deepEqual(found.subjects, { sids: ['vm:101'], nodes: ['pve1'], rules: ['db'], groups: [] });
-    assert.match(found.nextStep, /migration task/);
+    assert.equal(found.nextStep, checkMessages.checkMigrationStep());
     const stopped = service(101, 'pve1', { state: 'stopped', crmState: 'stopped' });
     assert.deepEqual(find({ rules: [strict('db', on('pve2', 'pve3'), 'vm:101')], resources: [stopped] }), []);
   });
 
-  it('say what keeps it there: no allowed node, or resources that must not be near', () => {
+  it('explain whether unavailable nodes or conflicting resources block the move', () => {
     const rules = [strict('db', on('pve2'), 'vm:101', 'vm:104')];
     const { nodes } = pictureWith();
     const without = nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node));
     const outside = (found: readonly Finding[]) => found.find(({ code }) => code === 'outside-strict-nodes');
-    assert.match(outside(find({ rules, nodes: without }))?.explanation ?? '', /none of them can be used now/);
+    assert.match(
+      outside(find({ rules, nodes: without }))?.explanation ?? '',
+      messagePattern(checkMessages.allowedNodesUnavailable),
+    );
     const blocked = outside(find({ rules: [...rules, apart('a', 'vm:101', 'vm:102')] }));
-    assert.match(blocked?.explanation ?? '', /only pve2, where vm:102 must not be with it/);
-    assert.match(blocked?.nextStep ?? '', /Loosen one of the two rules/);
+    assert.match(
+      blocked?.explanation ?? '',
+      messagePattern(checkMessages.allowedNodesBlocked, { nodes: 'pve2', blockers: 'vm:102' }),
+    );
+    assert.match(blocked?.nextStep ?? '', messagePattern(checkMessages.allowedNodesBlockedStep));
   });
 
-  it('name the group instead where groups limit', () => {
+  it('name the group on clusters that use groups', () => {
     const group = buildGroup('db', { nodes: on('pve2', 'pve3'), restricted: true });
     const found = only(find({ groups: [group], resources: [service(101, 'pve1', { group: 'db' })] }));
-    assert.match(found.explanation, /^Group db allows only/);
+    assert.match(
+      found.explanation,
+      messagePattern(checkMessages.allowsOnly, { rule: checkMessages.groupLabel({ name: 'db' }) }),
+    );
     assert.deepEqual(found.subjects.groups, ['db']);
     assert.deepEqual(
       find({
@@ -83,13 +99,17 @@ describe('findings at rest', () => {
     );
   });
 
-  it('name what is kept apart and runs together, once per rule and node', () => {
+  it('report separated resources that share a node, once per rule and node', () => {
     const resources = [service(101, 'pve1'), service(102, 'pve1'), service(103, 'pve3')];
     const guests = [guest(101, 'pve1'), guest(102, 'pve1'), guest(103, 'pve3')];
     const found = only(find({ rules: [apart('a', 'vm:101', 'vm:102', 'vm:103')], resources, guests }));
     assert.deepEqual(
       [found.code, found.title, found.subjects.nodes],
-      ['apart-together', 'vm:101 and vm:102 run together on pve1', ['pve1']],
+      [
+        'apart-together',
+        checkMessages.apartTogetherTitle({ sids: 'vm:101 and vm:102', node: 'pve1' }),
+        ['pve1'],
+      ],
     );
     const moving = [service(101, 'pve1', { state: 'migrate', crmState: 'migrate' }), ...resources.slice(1)];
     assert.deepEqual(
@@ -98,16 +118,20 @@ describe('findings at rest', () => {
     );
   });
 
-  it('name what is kept together and runs on several nodes', () => {
+  it('report colocated resources that run on several nodes', () => {
     const found = only(find({ rules: [together('t', 'vm:101', 'vm:102')] }));
     assert.equal(found.code, 'together-split');
-    assert.equal(found.explanation, 'vm:101 on pve1, vm:102 on pve2.');
+    const placements = [
+      checkMessages.resourcesOnNode({ sids: 'vm:101', node: 'pve1' }),
+      checkMessages.resourcesOnNode({ sids: 'vm:102', node: 'pve2' }),
+    ].join(', ');
+    assert.equal(found.explanation, checkMessages.togetherSplit({ placements }));
     const resources = [service(101, 'pve1'), service(102, 'pve1')];
     const guests = [guest(101, 'pve1'), guest(102, 'pve1')];
     assert.deepEqual(find({ rules: [together('t', 'vm:101', 'vm:102')], resources, guests }), []);
   });
 
-  it('say which other rule keeps HA from bringing them together', () => {
+  it('explain which other rule prevents HA from colocating them', () => {
     const rules = [
       together('near', 'vm:101', 'vm:102'),
       apart('apart', 'vm:102', 'vm:103'),
@@ -116,16 +140,19 @@ describe('findings at rest', () => {
     const resources = [service(101, 'pve1'), service(102, 'pve2'), service(103, 'pve3')];
     const guests = [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3')];
     const found = find({ rules, resources, guests }).find(({ code }) => code === 'together-split');
-    assert.match(found?.explanation ?? '', /vm:101 belongs on pve3, where vm:103 must not be with it/);
-    assert.match(found?.nextStep ?? '', /Loosen one of the rules/);
+    assert.match(
+      found?.explanation ?? '',
+      messagePattern(checkMessages.affinityBlocked, { sid: 'vm:101', nodes: 'pve3', blockers: 'vm:103' }),
+    );
+    assert.match(found?.nextStep ?? '', messagePattern(checkMessages.relaxConflictingRulesStep));
   });
 
-  it('take a guest that is between two nodes for one that moves', () => {
+  it('treat a guest whose node differs from its HA record as migrating', () => {
     const rules = [strict('db', on('pve2', 'pve3'), 'vm:101')];
     assert.deepEqual(find({ rules, guests: [guest(101, 'pve2')] }), []);
   });
 
-  it('say when a rule is disabled, refused or left out that nothing is broken by it', () => {
+  it('report no violation of a disabled, rejected or conflicting rule', () => {
     const wrong = strict('db', on('pve2', 'pve3'), 'vm:101');
     assert.deepEqual(find({ rules: [{ ...wrong, disabled: true }] }), []);
     assert.deepEqual(codes(find({ rules: [{ ...wrong, errors: { nodes: ['no'] } }] })), ['rule-refused']);
@@ -137,17 +164,17 @@ describe('findings at rest', () => {
 describe('a resource that is not on its best node', () => {
   const rules = [prefer('db', [...on('pve1'), { name: 'pve2', priority: 5 }], 'vm:101')];
 
-  it('is a finding once nothing moved for a minute', () => {
+  it('is reported once the cluster has been stable for a minute', () => {
     const found = only(find({ rules }));
     assert.deepEqual(
-      [found.code, found.severity, found.title],
-      ['not-on-best-node', 'warning', 'vm:101 is on pve1, not on pve2'],
+      [found.code, found.severity, found.params],
+      ['not-on-best-node', 'warning', { sid: 'vm:101', node: 'pve1', preferred: 'pve2' }],
     );
     assert.deepEqual(find({ rules }, { atRestSinceMs: builtAtMs - minuteMs + 1 }), []);
     assert.deepEqual(find({ rules }, { atRestSinceMs: null }), []);
   });
 
-  it('is none while anything moves, without failback, or when the better node cannot be used', () => {
+  it('is not reported during a move, without failback, or if the better node is unavailable', () => {
     const moving = service(103, 'pve3', { state: 'relocate', crmState: 'relocate' });
     assert.deepEqual(find({ rules, resources: [service(101, 'pve1'), moving] }), []);
     assert.deepEqual(find({ rules, resources: [service(101, 'pve1', { failback: false })] }), []);
@@ -159,47 +186,53 @@ describe('a resource that is not on its best node', () => {
       );
   });
 
-  it('follows the group for failback on clusters with groups', () => {
+  it("uses the group's failback setting on clusters with groups", () => {
     const group = buildGroup('db', { nodes: [...on('pve1'), { name: 'pve2', priority: 5 }] });
     const resources = [service(101, 'pve1', { group: 'db', failback: null })];
     assert.deepEqual(codes(find({ groups: [group], resources })), ['not-on-best-node']);
     assert.deepEqual(find({ groups: [{ ...group, nofailback: true }], resources }), []);
     const unreported = find({ groups: [{ ...group, nofailback: null }], resources });
     assert.deepEqual(codes(unreported), ['not-checked']);
-    assert.match(unreported[0]?.explanation ?? '', /Whether 1 HA resource may go back to a better node/);
+    assert.match(
+      unreported[0]?.explanation ?? '',
+      messagePattern(missingDataMessages.failbackMissing, { count: 1 }),
+    );
   });
 
-  it('is only a hint when a rule keeps it away from there', () => {
+  it('is only informational if a rule keeps it off that node', () => {
     const found = find({
       rules: [prefer('db', on('pve2'), 'vm:101'), apart('a', 'vm:101', 'vm:102')],
     });
     const hint = found.find(({ code }) => code === 'not-on-best-node');
-    assert.deepEqual([hint?.severity, hint?.title], ['information', 'vm:101 is on pve1, not on pve2']);
-    assert.match(hint?.explanation ?? '', /kept apart from/);
+    assert.deepEqual(
+      [hint?.severity, hint?.title],
+      ['information', checkMessages.notOnBestNodeTitle({ sid: 'vm:101', node: 'pve1', preferred: 'pve2' })],
+    );
+    assert.match(hint?.explanation ?? '', messagePattern(checkMessages.bestNodeBlocked));
   });
 });
 
-describe('rules that cannot hold', () => {
+describe('infeasible rules', () => {
   const titles = (rules: readonly HaRule[]): string[] =>
     find({ rules })
       .filter(({ code }) => code === 'rule-infeasible')
       .map(({ title }) => title);
   const three = [{ name: 'pve1', priority: 2 }, ...on('pve2')];
 
-  it('are told by every check of Proxmox VE 9, with the rules and resources that meet', () => {
+  it('are reported for every Proxmox VE 9 check, with the rules and resources involved', () => {
     assert.deepEqual(
       titles([prefer('a', on('pve1'), 'vm:101'), prefer('b', on('pve1'), 'vm:101', 'vm:102')]),
-      ['vm:101: named by several node rules (a and b)'],
+      [checkMessages.severalNodeRulesTitle({ sids: 'vm:101', rules: 'a and b' })],
     );
-    assert.deepEqual(titles([together('a', 'vm:101')]), ['a: fewer than two resources']);
+    assert.deepEqual(titles([together('a', 'vm:101')]), [checkMessages.tooFewResourcesTitle({ rules: 'a' })]);
     assert.deepEqual(titles([apart('a', 'vm:101', 'vm:102', 'vm:103', 'vm:104')]), [
-      'a keeps 4 resources apart, which is more than there are nodes',
+      checkMessages.moreApartThanNodesTitle({ rules: 'a', count: 4 }),
     ]);
     assert.deepEqual(titles([prefer('p', three, 'vm:101'), together('t', 'vm:101', 'vm:102')]), [
-      't and p: node priorities do not go with a resource rule',
+      checkMessages.prioritiesWithResourceRuleTitle({ rules: 't and p' }),
     ]);
     assert.deepEqual(titles([together('t', 'vm:101', 'vm:102'), apart('a', 'vm:101', 'vm:102')]), [
-      'vm:101 and vm:102: asked to be together and apart (t and a)',
+      checkMessages.togetherAndApartTitle({ sids: 'vm:101 and vm:102', rules: 't and a' }),
     ]);
     assert.deepEqual(
       titles([
@@ -207,14 +240,14 @@ describe('rules that cannot hold', () => {
         prefer('b', on('pve1'), 'vm:102'),
         together('t', 'vm:101', 'vm:102'),
       ]),
-      ['t, a and b: resources kept together are in several node rules'],
+      [checkMessages.togetherInSeveralNodeRulesTitle({ rules: 't, a and b' })],
     );
     assert.deepEqual(titles([prefer('n', on('pve1'), 'vm:101', 'vm:102'), apart('a', 'vm:101', 'vm:102')]), [
-      'a and n: too few nodes to keep vm:101 and vm:102 apart',
+      checkMessages.apartOnTooFewNodesTitle({ rules: 'a and n', sids: 'vm:101 and vm:102' }),
     ]);
   });
 
-  it('are none for rules that go together', () => {
+  it('are not reported for compatible rules', () => {
     assert.deepEqual(
       titles([
         prefer('n', on('pve1', 'pve2'), 'vm:101', 'vm:102'),
@@ -225,30 +258,37 @@ describe('rules that cannot hold', () => {
     );
   });
 
-  it('quote Proxmox where it says the same, and once', () => {
+  it("include Proxmox's own error without a duplicate finding", () => {
     const [found, ...others] = find({
       rules: [{ ...together('a', 'vm:101'), errors: { resources: ['too few resources'] } }],
     });
-    assert.match(found?.explanation ?? '', /Proxmox says: "too few resources"/);
+    assert.match(
+      found?.explanation ?? '',
+      messagePattern(checkMessages.proxmoxReports, { text: 'too few resources' }),
+    );
     assert.deepEqual(others, []);
   });
 });
 
-describe('risks that somebody may have accepted', () => {
-  it('are strict rules and restricted groups that leave one node', () => {
+describe('configuration risks', () => {
+  it('include strict rules and restricted groups with only one node', () => {
     const found = only(find({ rules: [strict('gpu', on('pve3'), 'vm:103')] }));
     assert.deepEqual(
       [found.code, found.severity, found.title],
-      ['single-node-strict', 'information', 'Rule gpu leaves no node but pve3'],
+      [
+        'single-node-strict',
+        'information',
+        checkMessages.singleNodeTitle({ rule: ruleLabel('gpu'), node: 'pve3' }),
+      ],
     );
     const group = buildGroup('gpu', { nodes: on('pve3'), restricted: true });
     const resources = [service(103, 'pve3', { group: 'gpu' })];
     assert.deepEqual(codes(find({ groups: [group], resources })), ['single-node-strict']);
     assert.deepEqual(find({ groups: [{ ...group, restricted: false }], resources }), []);
-    assert.deepEqual(find({ groups: [group] }), [], 'a group without members limits nobody');
+    assert.deepEqual(find({ groups: [group] }), [], 'a group without members has no effect');
   });
 
-  it('are running guests without HA, where HA is used', () => {
+  it('include running guests without HA, if the cluster uses HA', () => {
     const guests = [
       guest(101, 'pve1'),
       guest(200, 'pve2', { haManaged: 'notManaged' }),
@@ -256,12 +296,12 @@ describe('risks that somebody may have accepted', () => {
       guest(202, 'pve3', { haManaged: 'notManaged', status: 'stopped' }),
     ];
     const found = only(find({ guests }));
-    assert.equal(found.title, '2 running guests are not HA-managed');
+    assert.equal(found.title, checkMessages.unmanagedGuestsTitle({ count: 2 }));
     assert.deepEqual(found.subjects.sids, ['vm:200', 'ct:201']);
     assert.deepEqual(find({ guests, resources: [] }), []);
   });
 
-  it('are two votes without a quorum device', () => {
+  it('include two votes without a quorum device', () => {
     const withVotes = (expectedVotes: number | null, state: 'none' | 'connected' | 'unknown') =>
       find({
         cluster: buildCluster('prod', {
@@ -278,7 +318,7 @@ describe('risks that somebody may have accepted', () => {
     assert.deepEqual(codes(withVotes(2, 'unknown')), ['not-checked']);
   });
 
-  it('is HA that was disarmed and forgotten', () => {
+  it('include HA that has been disarmed for too long', () => {
     const disarmed = (minutes: number | null, isFound = false) =>
       find({
         cluster: buildCluster('prod', {
@@ -292,24 +332,27 @@ describe('risks that somebody may have accepted', () => {
     assert.deepEqual(codes(disarmed(29)), []);
     assert.deepEqual(
       [only(disarmed(30)).severity, only(disarmed(30)).title],
-      ['error', 'HA is disarmed for longer than 30 minutes'],
+      ['error', checkMessages.disarmedLongTitle({ minutes: 30 })],
     );
     assert.deepEqual(codes(disarmed(null)), ['not-checked']);
-    // Found like that: it may be so for days.
+    // HA was already disarmed when monitoring started, possibly for days.
     assert.deepEqual(codes(disarmed(1, true)), ['not-checked']);
     assert.deepEqual(codes(disarmed(30, true)), ['disarmed-long']);
   });
 });
 
-describe('names that lead nowhere', () => {
-  it('are nodes in rules and groups that the cluster does not have', () => {
+describe('invalid references', () => {
+  it('include unknown nodes in rules and groups', () => {
     const found = only(find({ rules: [prefer('db', on('pve1', 'pve9'), 'vm:101')] }));
-    assert.equal(found.title, 'Rule db names pve9, not a node of this cluster');
+    assert.equal(
+      found.title,
+      checkMessages.unknownNodeTitle({ rule: ruleLabel('db'), nodes: 'pve9', count: 1 }),
+    );
     const group = buildGroup('db', { nodes: on('pve8') });
     assert.deepEqual(only(find({ groups: [group] })).subjects.groups, ['db']);
   });
 
-  it('are guests in rules that do not exist, and told apart from those without HA', () => {
+  it('distinguish guests that do not exist from guests without HA', () => {
     const found = find({
       rules: [apart('a', 'vm:101', 'vm:999')],
       guests: [guest(101, 'pve1')],
@@ -328,7 +371,7 @@ describe('names that lead nowhere', () => {
     ]);
   });
 
-  it('are groups that do not exist', () => {
+  it('include groups that do not exist', () => {
     const cluster = buildCluster('prod', { sections: { haGroups: { state: 'read' } } });
     const resources = [service(101, 'pve1', { group: 'gone' })];
     assert.deepEqual(codes(find({ cluster, resources })), ['unknown-group']);

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import type { SectionName } from '../../../../src/contract/model/cluster.ts';
+import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, NotCurrent } from '../../../../src/ha/checks/finding.ts';
+import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
 
 const find = (picture: Partial<ClusterPicture>, notCurrent: NotCurrent | null = null): readonly Finding[] =>
@@ -18,7 +21,7 @@ const codes = (found: readonly Finding[]): string[] => found.map(({ code }) => c
 const notChecked = (found: readonly Finding[]): string =>
   found.find(({ code }) => code === 'not-checked')?.explanation ?? '';
 
-/** Breaks a rule for certain, so that silence means that nobody dared to say so. */
+/** A rule that is certainly violated, so a missing finding means that the check was skipped. */
 const broken = rule('db', {
   kind: 'nodeAffinity',
   strict: true,
@@ -29,13 +32,13 @@ const broken = rule('db', {
   resources: ['vm:101'],
 });
 
-describe('what could not be known is no finding and not silence', () => {
-  it('says why nothing was checked, and nothing else, when the picture is a memory', () => {
+describe('HA checks with missing data', () => {
+  it('report only the reason if the snapshot is not current', () => {
     for (const [reason, text] of [
-      ['noQuorum', /no quorum/],
-      ['quorumUnknown', /not known/],
-      ['stale', /too old/],
-      ['neverRead', /Nothing has been read/],
+      ['noQuorum', messagePattern(missingDataMessages.noQuorum)],
+      ['quorumUnknown', messagePattern(missingDataMessages.quorumUnknown)],
+      ['stale', messagePattern(missingDataMessages.stale)],
+      ['neverRead', messagePattern(missingDataMessages.neverRead)],
     ] as const) {
       const found = find({ rules: [broken] }, reason);
       assert.deepEqual(codes(found), ['not-checked']);
@@ -44,7 +47,7 @@ describe('what could not be known is no finding and not silence', () => {
     }
   });
 
-  it('judges no rule while a list that decides is missing or has holes', () => {
+  it('skip the rules while a required list is missing or incomplete', () => {
     const lists: readonly SectionName[] = [
       'status',
       'haStatus',
@@ -67,32 +70,44 @@ describe('what could not be known is no finding and not silence', () => {
         assert.equal(codes(found).filter((code) => code === 'not-checked').length, 1, name);
       }
     const older = buildCluster('prod', { sections: { haRules: { state: 'notOffered' }, haGroups: {} } });
-    assert.deepEqual(find({ cluster: older }), [], 'no rules on a version without rules is not a hole');
+    assert.deepEqual(find({ cluster: older }), [], 'a version without rules is not missing data');
   });
 
-  it('reports what other lists prove', () => {
+  it('still report findings from the other lists', () => {
     const cluster = buildCluster('prod', { sections: { haRules: { state: 'failed' } } });
     const found = find({ cluster, guests: [guest(200, 'pve1', { haManaged: 'notManaged' })] });
     assert.deepEqual(codes(found), ['not-checked', 'unmanaged-guests']);
   });
 
-  it('takes a priority that is not a number for what it is, and leaves alone what hangs on it', () => {
+  it('report an invalid priority and skip the rules that depend on it', () => {
     const nodes = [
       { name: 'pve2', priority: null },
       { name: 'pve3', priority: 0 },
     ];
     const found = find({ rules: [{ ...broken, nodes }] });
     assert.deepEqual(codes(found), ['not-checked']);
-    assert.match(notChecked(found), /Rule db gives pve2 a priority that is not a number/);
+    assert.match(
+      notChecked(found),
+      messagePattern(missingDataMessages.invalidPriority, {
+        rule: checkMessages.ruleLabel({ name: 'db' }),
+        node: 'pve2',
+      }),
+    );
     const group = buildGroup('db', { nodes, restricted: true });
     const inGroup = find({ groups: [group], resources: [service(101, 'pve1', { group: 'db' })] });
-    assert.match(notChecked(inGroup), /Group db gives pve2 a priority that is not a number/);
+    assert.match(
+      notChecked(inGroup),
+      messagePattern(missingDataMessages.invalidPriority, {
+        rule: checkMessages.groupLabel({ name: 'db' }),
+        node: 'pve2',
+      }),
+    );
     assert.deepEqual(codes(inGroup), ['not-checked']);
     const tied = rule('t', { resources: ['vm:101', 'vm:102'] });
     assert.deepEqual(codes(find({ rules: [{ ...broken, nodes }, tied] })), ['not-checked']);
   });
 
-  it('does not judge rules of a kind it does not know, that avoid nodes, or whose strictness was not reported', () => {
+  it('skip rules of an unknown type, negative node rules and rules of unknown strictness', () => {
     for (const fields of [
       { kind: 'unknown' },
       { affinity: 'negative' },
@@ -104,41 +119,50 @@ describe('what could not be known is no finding and not silence', () => {
     }
   });
 
-  it('does not call a rule left out whose switch could not be read', () => {
+  it('do not treat a rule as disabled if that flag is unreadable', () => {
     const found = find({ rules: [{ ...broken, disabled: null }] });
     assert.deepEqual(codes(found), ['not-checked']);
-    assert.match(notChecked(found), /Whether rule db is switched off was not reported/);
+    assert.match(notChecked(found), messagePattern(missingDataMessages.ruleDisabledMissing, { rule: 'db' }));
   });
 
-  it('does not pass over resources on a node that is no member', () => {
+  it('report resources on a node outside the cluster', () => {
     const stray = find({ rules: [broken], resources: [service(101, 'pve9')] });
-    assert.match(notChecked(stray), /HA has 1 resource on pve9, not a node of this cluster/);
+    assert.match(
+      notChecked(stray),
+      messagePattern(missingDataMessages.resourcesOnUnknownNodes, { count: 1, nodes: 'pve9' }),
+    );
   });
 
-  it('counts resources and guests that told nothing of themselves', () => {
+  it('count resources and guests with an unknown state', () => {
     const unreported = find({ rules: [broken], resources: [service(101, 'pve1', { state: null })] });
-    assert.match(notChecked(unreported), /State or node of 1 HA resource/);
+    assert.match(
+      notChecked(unreported),
+      messagePattern(missingDataMessages.resourceStateOrNodeMissing, { count: 1 }),
+    );
     assert.match(
       notChecked(find({ guests: [guest(9, 'pve1', { haManaged: 'unknown' })] })),
-      /1 running guest/,
+      messagePattern(missingDataMessages.runningHaMembershipMissing, { count: 1 }),
     );
     const ignored = find({ rules: [broken], resources: [service(101, 'pve1', { state: 'ignore' })] });
-    assert.match(notChecked(ignored), /disarmed and ignores/);
+    assert.match(notChecked(ignored), messagePattern(missingDataMessages.resourcesIgnoredWhileDisarmed));
   });
 
-  it('does not call HA or its nodes fine that told nothing of themselves', () => {
+  it('do not pass if the state of HA or its nodes is unknown', () => {
     const nodes = (fields: object) => pictureWith().nodes.map((node) => ({ ...node, ...fields }));
     const home = { ...broken, strict: false };
     const cases: readonly [Partial<ClusterPicture>, RegExp][] = [
-      [{ cluster: buildCluster('prod', { fencing: buildFencing({ state: 'unknown' }) }) }, /HA is armed/],
-      [{ nodes: nodes({ online: null }) }, /Not every node reported whether it is online/],
+      [
+        { cluster: buildCluster('prod', { fencing: buildFencing({ state: 'unknown' }) }) },
+        messagePattern(missingDataMessages.armStateMissing),
+      ],
+      [{ nodes: nodes({ online: null }) }, messagePattern(missingDataMessages.onlineStateMissing)],
       [
         { rules: [home], nodes: nodes({ haState: null }) },
-        /How the HA manager sees the nodes was not reported/,
+        messagePattern(missingDataMessages.bestNodeNotChecked),
       ],
       [
         { rules: [home], resources: [service(101, 'pve1', { failback: null })] },
-        /Whether 1 HA resource may go back to a better node/,
+        messagePattern(missingDataMessages.failbackMissing, { count: 1 }),
       ],
     ];
     for (const [picture, reason] of cases) {
@@ -148,18 +172,18 @@ describe('what could not be known is no finding and not silence', () => {
     }
   });
 
-  it('stays one finding with a handful of reasons, however much is missing', () => {
+  it('combine any number of reasons into one short finding', () => {
     const rules = Array.from({ length: 40 }, (_, index) => rule(`r${index}`, { kind: 'unknown' }));
     const found = find({ rules });
     assert.deepEqual(codes(found), ['not-checked']);
-    assert.match(notChecked(found), /And 35 more reasons\.$/);
+    assert.ok(notChecked(found).endsWith(checkMessages.moreReasons({ count: 35 })));
   });
 });
 
-describe('bad input', () => {
+describe('HA checks with unusual input', () => {
   const hostile = '<img src=x onerror=alert(1)>\n# forged\u202e';
 
-  it('becomes a single harmless line wherever a name from outside is said', () => {
+  it('sanitize names in every text', () => {
     const found = find({
       rules: [
         { ...broken, name: hostile, nodes: [{ name: hostile, priority: 0 }] },
@@ -172,7 +196,7 @@ describe('bad input', () => {
       for (const text of [title, explanation, nextStep]) assert.doesNotMatch(text, /[\p{Cc}\p{Cf}]/u);
   });
 
-  it('of names that every object has is taken for names', () => {
+  it('treat object prototype keys as ordinary names', () => {
     const found = find({
       nodes: pictureWith().nodes.map((node, index) => (index === 0 ? { ...node, name: '__proto__' } : node)),
       rules: [rule('constructor', { affinity: 'negative', resources: ['__proto__', 'toString'] })],
@@ -180,7 +204,7 @@ describe('bad input', () => {
     assert.ok(codes(found).includes('unknown-guest'));
   });
 
-  it('keeps ids apart and the same for the same fault', () => {
+  it('give findings unique and stable IDs', () => {
     const rules = [
       broken,
       { ...broken, name: 'db2', resources: ['vm:102'], nodes: [{ name: 'pve9', priority: 0 }] },

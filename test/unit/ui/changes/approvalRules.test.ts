@@ -1,29 +1,35 @@
 import assert from 'node:assert/strict';
 import { intentSettingsPatchSchema, intentSettingsSchema } from '../../../../src/contract/intent/settings.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import {
   approvalRuleRows,
   selfApprovalConfirmation,
   ttlFault,
 } from '../../../../src/ui/approvals/approvalRules.ts';
+import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 
-describe('the approval rules of a server', () => {
-  it('are shown as the server told them, and what it did not tell in the safe reading', () => {
-    const words = (reported: object) =>
-      approvalRuleRows(intentSettingsSchema.parse(reported)).map(({ description }) => description);
-    assert.deepEqual(words({}), ['not allowed', 'not reported', 'on']);
+describe('approval settings', () => {
+  it('shows the reported values, and safe defaults for missing ones', () => {
+    const descriptions = (settings: object) =>
+      approvalRuleRows(intentSettingsSchema.parse(settings)).map(({ description }) => description);
+    assert.deepEqual(descriptions({}), [
+      approvalViewMessages.notAllowed(),
+      stateMessages.notReported(),
+      approvalViewMessages.on(),
+    ]);
     assert.deepEqual(
-      words({
+      descriptions({
         intent_apply_authorization_self_approve_allowed: true,
         intent_deletion_request_ttl_days: 1,
         intent_warn_plaintext_password: false,
       }),
-      ['allowed', '1 day', 'off'],
+      [approvalViewMessages.allowed(), approvalViewMessages.days({ count: 1 }), approvalViewMessages.off()],
     );
   });
 
-  it('take as days what the server takes, and nothing else', () => {
+  it('accepts only the lifetimes that the server accepts', () => {
     for (const text of ['0', '366', '1.5', '7 days', '', '-1', '1e2', 'NaN'])
-      assert.match(ttlFault(text) ?? '', /whole days/, text);
+      assert.equal(ttlFault(text), approvalViewMessages.invalidTtl({ max: 365 }), text);
     for (const text of ['1', ' 7 ', '365']) {
       assert.equal(ttlFault(text), null);
       assert.ok(
@@ -32,7 +38,7 @@ describe('the approval rules of a server', () => {
     }
   });
 
-  it('let one person delete alone only after the name of the server was typed', () => {
+  it('requires typing the connection name to allow self-approval', () => {
     const question = selfApprovalConfirmation('prod-api');
     assert.equal(question.kind === 'typed' && question.expected, 'prod-api');
   });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { completionsAt, hoverAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
+import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 
 const schema = intentJsonSchema();
 const facts: IntentFacts = {
@@ -19,7 +20,7 @@ const facts: IntentFacts = {
       : [],
 };
 
-/** Labels offered where the text has "|". */
+/** Returns the completion labels at the position marked with "|". */
 function offers(marked: string, language: 'yaml' | 'json' = 'yaml'): string[] {
   return found(marked, language).map(({ label }) => label);
 }
@@ -32,19 +33,19 @@ function found(marked: string, language: 'yaml' | 'json' = 'yaml') {
 const head = 'version: 1\ncluster: lab\nguests:\n';
 
 describe('completion in an intent document', () => {
-  it('offers the keys of the document that are not there yet', () => {
+  it('suggests the top-level keys that are missing', () => {
     assert.deepEqual(offers('|'), ['version', 'cluster', 'guests']);
     assert.deepEqual(offers('version: 1\nc|\n'), ['cluster', 'guests']);
   });
 
-  it('offers the keys of the operation that is written', () => {
+  it("suggests the keys of the entry's operation", () => {
     const keys = offers(`${head}  - op: delete\n    |\n`);
     assert.deepEqual([...keys].sort(), ['kind', 'node', 'reason', 'vmid']);
     assert.ok(offers(`${head}  - op: create\n    kind: qemu\n    |\n`).includes('template_vmid'));
     assert.ok(!offers(`${head}  - op: update\n    kind: qemu\n    |\n`).includes('template_vmid'));
   });
 
-  it('offers keys at the start of an entry, with or without a space, and within a word', () => {
+  it('suggests keys after a dash and within a word', () => {
     assert.ok(offers(`${head}  - |`).includes('op'));
     assert.ok(offers(`${head}  -|`).includes('op'));
     const [first] = found(`${head}  - op: create\n    me|m\n    kind: lxc\n`).filter(
@@ -54,7 +55,7 @@ describe('completion in an intent document', () => {
     assert.equal(first.range.end - first.range.start, 3);
   });
 
-  it('goes into lists and mappings', () => {
+  it('suggests keys in nested lists and mappings', () => {
     assert.deepEqual(offers(`${head}  - op: create\n    cloud_init:\n      network:\n        g|\n`), [
       'ipconfig0',
       'ip',
@@ -65,13 +66,13 @@ describe('completion in an intent document', () => {
     assert.deepEqual(offers(`${head}  - op: create\n    disks:\n      - |\n`), ['key', 'size_gib', 'value']);
   });
 
-  it('offers choices as values', () => {
+  it('suggests enum and boolean values', () => {
     assert.deepEqual(offers(`${head}  - op: |\n`), ['create', 'update', 'delete']);
     assert.deepEqual(offers(`${head}  - op: create\n    kind: q|\n`), ['qemu', 'lxc']);
     assert.deepEqual(offers(`${head}  - op: create\n    onboot: |\n`), ['true', 'false']);
   });
 
-  it('offers what is known of the clusters', () => {
+  it('suggests known clusters, nodes and guests', () => {
     assert.deepEqual(offers('version: 1\ncluster: |\n'), ['lab', 'prod']);
     assert.deepEqual(offers(`${head}  - op: create\n    node: |\n`), ['pve1']);
     assert.deepEqual(offers(`${head}  - op: update\n    vmid: |\n`), ['105']);
@@ -81,7 +82,7 @@ describe('completion in an intent document', () => {
     assert.equal(found('{"version": 1, "cluster": "|"}', 'json')[0]?.insert, '"lab"');
   });
 
-  it('stays silent in comments and texts', () => {
+  it('suggests nothing in comments and free text', () => {
     assert.deepEqual(offers(`${head}  # o|\n`), []);
     assert.deepEqual(offers(`${head}  - op: create\n    description: some wo|\n`), []);
   });
@@ -91,21 +92,31 @@ describe('hover in an intent document', () => {
   const text = `${head}  - op: delete\n    vmid: 105\n`;
   const hover = (word: string) => hoverAt(text, 'yaml', text.indexOf(word) + 1, schema)?.markdown ?? '';
 
-  it('says what a key and a value mean', () => {
-    assert.match(hover('vmid'), /^\*\*vmid\*\* · whole number, 100 to 999999999\n\nNumber of the guest/);
-    assert.match(hover('105'), /Number of the guest/);
-    assert.match(hover('delete'), /second person/);
+  it('shows the type and description of a key or value', () => {
+    const deletion = schema.properties?.guests?.items?.oneOf?.find(
+      ({ properties }) => properties?.op?.const === 'delete',
+    );
+    const { vmid, op } = deletion?.properties ?? {};
+    assert.ok(vmid?.description && op?.description);
+    const type = intentEditorMessages.typeWithRange({
+      type: intentEditorMessages.typeInteger(),
+      min: 100,
+      max: 999999999,
+    });
+    assert.equal(hover('vmid'), `**vmid** · ${type}\n\n${vmid.description}`);
+    assert.ok(hover('105').endsWith(vmid.description));
+    assert.ok(hover('delete').endsWith(op.description));
     assert.equal(hoverAt(`${text}\n`, 'yaml', text.length, schema), null);
   });
 });
 
-describe('the schema that ships', () => {
-  it('is what the contract says; run node scripts/writeSchemas.ts', () => {
+describe('the shipped JSON schema', () => {
+  it('matches the contract (regenerate it with node scripts/writeSchemas.ts)', () => {
     const file = new URL('../../../../schemas/proxbox-intent.schema.json', import.meta.url);
     assert.deepEqual(JSON.parse(readFileSync(file, 'utf8')), JSON.parse(JSON.stringify(schema)));
   });
 
-  it('describes every field, and knows no password', () => {
+  it('describes every field and has no password field', () => {
     const text = JSON.stringify(schema);
     assert.ok(!text.includes('password"'));
     for (const form of schema.properties?.guests?.items?.oneOf ?? [])

@@ -5,10 +5,11 @@ import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
+import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { meWith, requestWith } from './deletionSupport.ts';
 
-/** A server of which the desk asks four things. */
+/** A server that implements the four requests of the poller. */
 class FakeServer {
   asked = 0;
   requests: DeletionRequest[] = [];
@@ -33,7 +34,7 @@ class FakeServer {
   }
 }
 
-describe('the desk that reads the write side', () => {
+describe('ChangesPoller', () => {
   let clock: FakeClock;
   let server: FakeServer;
   let desk: ChangesPoller;
@@ -45,7 +46,7 @@ describe('the desk that reads the write side', () => {
   });
   afterEach(() => desk.dispose());
 
-  it('reads now and then for the badge, often while it is on screen, and oftener while a guest is destroyed', async () => {
+  it('polls slowly in the background, faster while watched, and fastest while a request executes', async () => {
     await desk.refresh();
     assert.equal(server.asked, 1);
     await clock.advance(29_000);
@@ -64,17 +65,17 @@ describe('the desk that reads the write side', () => {
     watch.dispose();
   });
 
-  it('asks nothing of a server that does not answer, and keeps what it said', async () => {
+  it('skips an unreachable server and keeps its last data', async () => {
     server.requests = [requestWith()];
     await desk.refresh();
     server.isLive = false;
     await desk.refresh();
     assert.equal(server.asked, 1);
     assert.equal(desk.request('api', 42)?.vmid, 105);
-    assert.match(desk.picture('api')?.failure ?? '', /cannot be read now; this is the last known state/);
+    assert.equal(desk.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
   });
 
-  it('reads a server as soon as it answers, as after a reload that restores a page first', async () => {
+  it('polls a server as soon as it becomes reachable', async () => {
     server.isLive = false;
     await desk.refresh();
     server.isLive = true;
@@ -86,7 +87,7 @@ describe('the desk that reads the write side', () => {
     assert.equal(server.asked, 1);
   });
 
-  it('keeps the last picture with the reason when a reading fails', async () => {
+  it('keeps the last snapshot along with the error when a poll fails', async () => {
     server.requests = [requestWith()];
     await desk.refresh();
     server.me = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer in time')));
@@ -97,7 +98,7 @@ describe('the desk that reads the write side', () => {
     assert.equal(picture?.isOffered, true);
   });
 
-  it('tells a server without a write side from one in trouble', async () => {
+  it('distinguishes a read-only server from a failing one', async () => {
     server.me = () => Promise.reject(new RefusedByServer(404, null, 'Not Found'));
     await desk.refresh();
     assert.deepEqual([desk.picture('api')?.isOffered, desk.picture('api')?.failure], [false, null]);
@@ -106,7 +107,7 @@ describe('the desk that reads the write side', () => {
     assert.equal(desk.picture('api')?.isOffered, false);
   });
 
-  it('asks again when something changed during a reading', async () => {
+  it('polls once more when a refresh is requested during a poll', async () => {
     const answers: ((me: Me) => void)[] = [];
     server.me = () => new Promise((resolve) => answers.push(resolve));
     const before = desk.refresh();
@@ -121,7 +122,7 @@ describe('the desk that reads the write side', () => {
     assert.equal(server.asked, 2);
   });
 
-  it('keeps nothing of another identity, even when reading with the new one fails', async () => {
+  it('discards the previous identity even if the next poll fails', async () => {
     let answer: (me: Me) => void = () => undefined;
     server.me = () =>
       new Promise((resolve) => {
@@ -137,7 +138,7 @@ describe('the desk that reads the write side', () => {
     assert.match(picture?.failure ?? '', /revoked/);
   });
 
-  it('forgets what another identity saw', async () => {
+  it('discards the requests of the previous identity', async () => {
     server.requests = [requestWith()];
     await desk.refresh();
     server.requests = [];

@@ -4,6 +4,9 @@ import {
   deletionComparisonSchema,
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { verbButton } from '../../../../src/domain/text/verbButton.ts';
+import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
 import {
   approveConfirmation,
@@ -11,12 +14,36 @@ import {
   executeConfirmation,
 } from '../../../../src/ui/approvals/deletionConfirmations.ts';
 import { type DeletionFacts, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
+import { requestPageMessages } from '../../../../src/ui/approvals/requestPageMessages.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { disksText } from '../../../../src/ui/changes/disksText.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
+import { unknownRequestMessages } from '../../../../src/ui/changes/unknownRequestMessages.ts';
 import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { vmOnCluster } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, requestWith } from './deletionSupport.ts';
 
+const guest = vmOnCluster('prod', 105, 'db-01');
+const approveButton = requestPageMessages.approve();
+const compareButton = requestPageMessages.compare();
+const destroyButton = `${destroyRequestMessages.command({ guest })}…`;
+const disks = changeTextMessages.disksWithSize({ count: 2, size: '40 GiB' });
+
+/** Asserts that a text contains the given lines, consecutively and in full. */
+function assertLines(text: string, ...lines: string[]): void {
+  assert.ok(`\n${text}\n`.includes(`\n${lines.join('\n')}\n`), `${lines.join('\n')}\nis not in:\n${text}`);
+}
+
+/** Returns the first line of the section with the given title. */
+function firstLineOf(content: PageContent, title: string): string {
+  const lines = pageText(content).split('\n');
+  return lines[lines.indexOf(`${title}:`) + 1] ?? '';
+}
 const compared = (fields: Record<string, unknown>): DeletionComparison =>
   deletionComparisonSchema.parse({ message: 'Said by the server.', changes: [], ...fields });
 
@@ -32,7 +59,7 @@ const page = (fields: Partial<DeletionFacts> = {}) =>
     ...fields,
   });
 
-/** Decisions that the page offers, each with the reason why it is off. */
+/** Maps the label of each button to the reason why it is disabled. */
 const decisions = (content: PageContent) =>
   Object.fromEntries(
     content.blocks
@@ -40,91 +67,95 @@ const decisions = (content: PageContent) =>
       .map(({ label, off }) => [label, off]),
   );
 
-describe('page of a deletion request', () => {
-  it('says who asked and why, what would be lost and what HA does', () => {
+describe('the page of an approval request', () => {
+  it('shows the requester, the reason, the data loss and the HA impact', () => {
     const content = page();
-    assert.equal(content.subtitle, 'prod/vm 105 db-01 on pve2');
+    assert.equal(content.subtitle, `${guest}/pve2`);
     const text = pageText(content);
-    assert.match(
-      text,
-      /^Asked by mira 2 h ago: "decommissioned"\. Expires in .* unless somebody decides\.$/m,
-    );
-    assert.match(text, /^Would be lost:\n- 2 disks, 40 GiB$/m);
-    assert.match(text, /^- running when asked$/m);
-    assert.match(text, /^HA impact:\n- Rule keep-db goes with it\.$/m);
+    const summary = [
+      requestPageMessages.requestedByAgo({ user: 'mira', age: '2h' }),
+      approvalViewMessages.quotedReason({ reason: 'decommissioned' }),
+      requestPageMessages.approvalDeadline(),
+      '2026-01-16T13:00:00.000Z',
+    ];
+    assertLines(text, summary.join(' '));
+    assertLines(text, `${requestPageMessages.wouldBeLostTitle()}:`, `- ${disks}`);
+    assertLines(text, `- ${requestPageMessages.statusAtRequest({ status: 'running' })}`);
+    assertLines(text, `${requestPageMessages.haTitle()}:`, '- Rule keep-db goes with it.');
     assert.deepEqual(decisions(content), {
-      'Approve…': null,
-      'Reject…': null,
-      'Compare with Live Guest': null,
-      'Destroy prod/vm 105 db-01…': 'This request is pending.',
+      [approveButton]: null,
+      [requestPageMessages.reject()]: null,
+      [compareButton]: null,
+      [destroyButton]: 'This request is pending.',
     });
   });
 
-  it('names what is done by the request itself, also when this version does not know it', () => {
+  it("labels the execute button with the request's action, even an unknown one", () => {
     const labelOf = (action: string) =>
       Object.keys(decisions(page({ request: requestWith({ action }) }))).at(-1);
-    assert.equal(labelOf('rollback'), 'Roll Back prod/vm 105 db-01…');
-    assert.equal(labelOf('move'), 'Execute Request on prod/vm 105 db-01…');
+    assert.equal(labelOf('rollback'), `${rollbackRequestMessages.command({ guest })}…`);
+    assert.equal(labelOf('move'), `${unknownRequestMessages.command({ guest })}…`);
     const asked = executeConfirmation(requestWith({ action: 'move' }), nowMs);
     assert.ok(asked.kind === 'typed');
-    assert.match(asked.prompt, /does not know what was asked for.* Type the guest's name to go on\.$/);
+    assert.equal(
+      asked.prompt,
+      `${requestStateMessages.unknownLoss()} ${approvalViewMessages.typeNameToConfirm()}`,
+    );
   });
 
-  it('tells what is lost from what may be and what would be', () => {
+  it('distinguishes actual, possible and future data loss', () => {
     for (const [state, outcome, title] of [
-      ['succeeded', 'done', 'Lost'],
-      ['failed', 'partly_done', 'Lost'],
-      ['failed', 'unknown', 'May be lost'],
-      ['approved', null, 'Would be lost'],
+      ['succeeded', 'done', requestPageMessages.lostTitle()],
+      ['failed', 'partly_done', requestPageMessages.lostTitle()],
+      ['failed', 'unknown', requestPageMessages.possiblyLostTitle()],
+      ['approved', null, requestPageMessages.wouldBeLostTitle()],
     ] as const)
-      assert.match(
-        pageText(page({ request: requestWith({ state, outcome }) })),
-        new RegExp(`^${title}:$`, 'm'),
-        `${state} ${outcome}`,
-      );
+      assertLines(pageText(page({ request: requestWith({ state, outcome }) })), `${title}:`);
   });
 
-  it('offers nothing about a request that was not read yet', () => {
+  it('has no content until the request is loaded', () => {
     const content = page({ request: null, failure: 'prod-api: no answer.' });
     assert.deepEqual(content.blocks, []);
-    assert.match(pageText(content), /not reported/);
+    assert.match(pageText(content), messagePattern(stateMessages.notReported));
   });
 
-  it('names who made a key that somebody else decided with', () => {
-    const step = { at: nowMs / 1000, actor: 'tom', to_state: 'approved' };
-    const textOf = (maker: string | null) =>
-      /approved by .*/.exec(
-        pageText(page({ request: requestWith({ history: [{ ...step, key_made_by: maker }] }) })),
-      )?.[0];
-    assert.deepEqual(['anna', 'tom', null].map(textOf), [
-      'approved by tom (key made by anna)',
-      'approved by tom',
-      'approved by tom',
+  it("names the creator of the approver's API key if that is a different user", () => {
+    const entry = { at: nowMs / 1000, actor: 'tom', to_state: 'approved' };
+    const historyOf = (creator: string | null) =>
+      firstLineOf(
+        page({ request: requestWith({ history: [{ ...entry, key_made_by: creator }] }) }),
+        requestPageMessages.historyTitle(),
+      ).replace(/^- \S+ /, '');
+    const approval = { step: requestPageMessages.stepApproved(), user: 'tom' };
+    assert.deepEqual(['anna', 'tom', null].map(historyOf), [
+      requestPageMessages.stepByUserWithKey({ ...approval, creator: 'anna' }),
+      requestPageMessages.stepByUser(approval),
+      requestPageMessages.stepByUser(approval),
     ]);
   });
 
-  it('gives the requester the reason instead of a button', () => {
+  it('disables Approve for the requester and shows the reason', () => {
     const reason = 'You asked for this, so somebody else decides.';
-    assert.equal(decisions(page({ request: ownRequest() }))['Approve…'], reason);
+    assert.equal(decisions(page({ request: ownRequest() }))[approveButton], reason);
   });
 
-  it('leaves every decision off when the server does not say what we may', () => {
-    const { 'Compare with Live Guest': _compare, ...rest } = decisions(
-      page({ request: requestWith({ may: null }) }),
-    );
+  it('disables every decision if the server reports no permissions', () => {
+    const { [compareButton]: _compare, ...rest } = decisions(page({ request: requestWith({ may: null }) }));
     assert.equal(Object.keys(rest).length, 3);
-    for (const reason of Object.values(rest)) assert.match(reason ?? '', /did not say/);
+    for (const reason of Object.values(rest))
+      assert.equal(reason, requestPageMessages.permissionNotReported());
   });
 
-  it('has no decisions once it is executed, nor once it is over', () => {
+  it('offers no decisions once the request is executing or closed', () => {
     for (const state of ['executing', 'succeeded', 'failed', 'rejected']) {
       const content = page({ request: requestWith({ state }) });
-      assert.deepEqual(Object.keys(decisions(content)), ['Compare with Live Guest'], state);
-      assert.doesNotMatch(pageText(content), /Rejected by itself/);
+      assert.deepEqual(Object.keys(decisions(content)), [compareButton], state);
+      for (const deadline of [requestPageMessages.approvalDeadline, requestPageMessages.executionDeadline])
+        assert.doesNotMatch(pageText(content), messagePattern(deadline));
     }
   });
 
-  it('asks for one approval only, and says until when it has to be executed', () => {
+  it('replaces Approve with an execution deadline after the approval', () => {
     const may = { allowed: true, code: null, message: null };
     const approved = requestWith({
       state: 'approved',
@@ -133,87 +164,119 @@ describe('page of a deletion request', () => {
     });
     const content = page({ request: approved });
     assert.deepEqual(
-      [decisions(content)['Approve…'], decisions(content)['Destroy prod/vm 105 db-01…']],
+      [decisions(content)[approveButton], decisions(content)[destroyButton]],
       [undefined, null],
     );
-    assert.match(pageText(content), /Expires in .* unless somebody executes it\./);
-    assert.match(allowanceOf(approved, 'approve')?.message ?? '', /approved by tom already/);
+    assert.match(pageText(content), messagePattern(requestPageMessages.executionDeadline));
+    assert.equal(
+      allowanceOf(approved, 'approve')?.message,
+      requestStateMessages.alreadyApproved({ approver: 'tom' }),
+    );
   });
 
-  it('says what held up an approved order, and who goes on with it', () => {
+  it('shows what blocks an approved request and how it will continue', () => {
     const error = 'Guest 105 of prod is locked (backup).';
     const banner = (fields: Record<string, unknown>) =>
       page({ request: requestWith({ state: 'approved', error, ...fields }) }).banners[0];
     const { what, why, next } = banner({}) ?? {};
-    assert.deepEqual([what, why], ['Not destroyed yet. The approval stands.', error]);
-    assert.match(next ?? '', /^Execute it/);
-    assert.match(
-      banner({ executed_by: 'tom', executed_at: 1 })?.next ?? '',
-      /^The server continues by itself/,
+    assert.deepEqual([what, why], [destroyRequestMessages.blocked(), error]);
+    assert.equal(next, requestPageMessages.executeWhenUnblocked());
+    assert.equal(
+      banner({ executed_by: 'tom', executed_at: 1 })?.next,
+      requestPageMessages.resumesAutomatically(),
     );
     assert.equal(page({ request: requestWith({ state: 'approved' }) }).banners.length, 0);
   });
 
-  it('counts no keys as unchanged of a guest that is not there', () => {
+  it('counts unchanged settings only while the same guest exists', () => {
     const text = (live: string) =>
       pageText(page({ comparison: { kind: 'read', comparison: compared({ live, message: '' }) } }));
-    assert.match(text('same'), /same as when asked\n4 keys unchanged/);
+    assertLines(
+      text('same'),
+      requestPageMessages.unchanged(),
+      requestPageMessages.unchangedSettings({ count: 4 }),
+    );
     for (const live of ['gone', 'replaced', 'word of tomorrow'])
-      assert.doesNotMatch(text(live), /keys unchanged/, live);
+      assert.doesNotMatch(text(live), messagePattern(requestPageMessages.unchangedSettings), live);
   });
 
-  it('adds up disks by their sizes, and says when one tells none', () => {
-    const disks = (...values: string[]) => disksText(values.map((value, index) => [`scsi${index}`, value]));
-    assert.equal(disks('a:b,size=512G', 'a:c,iothread=1,size=1T'), '2 disks, 1.5 TiB');
-    assert.equal(disks('a:b,size=32G', '/dev/sdb'), '2 disks, at least 32 GiB');
-    assert.equal(disks('/dev/sdb'), '1 disk');
+  it('totals the disk sizes, and marks the total as a minimum if a size is missing', () => {
+    const format = (...values: string[]) => disksText(values.map((value, index) => [`scsi${index}`, value]));
+    assert.equal(
+      format('a:b,size=512G', 'a:c,iothread=1,size=1T'),
+      changeTextMessages.disksWithSize({ count: 2, size: '1.5 TiB' }),
+    );
+    assert.equal(
+      format('a:b,size=32G', '/dev/sdb'),
+      changeTextMessages.disksWithMinSize({ count: 2, size: '32 GiB' }),
+    );
+    assert.equal(format('/dev/sdb'), changeTextMessages.disks({ count: 1 }));
   });
 
-  it('warns when the guest is not what it was, and alarms when it is another', () => {
+  it('shows a warning for a changed guest and an error for a replaced one', () => {
     const changes = [{ key: 'name', when_asked: 'db-01', now: 'db-01-new' }];
     const changed = page({
       comparison: { kind: 'read', comparison: compared({ live: 'changed', changes }) },
     });
     assert.equal(changed.banners[0]?.tone, 'warn');
-    assert.match(changed.banners[0]?.why ?? '', /name was db-01, is db-01-new/);
-    assert.match(pageText(changed), /^- name · db-01 · db-01-new\n3 keys unchanged\.$/m);
+    assert.equal(
+      changed.banners[0]?.why,
+      requestPageMessages.keyChanged({ key: 'name', before: 'db-01', after: 'db-01-new' }),
+    );
+    assertLines(
+      pageText(changed),
+      '- name · db-01 · db-01-new',
+      requestPageMessages.unchangedSettings({ count: 3 }),
+    );
     const replaced = page({ comparison: { kind: 'read', comparison: compared({ live: 'replaced' }) } });
     assert.equal(replaced.banners[0]?.tone, 'fail');
   });
 
-  it('asks nobody to type the name of a guest that would not be the one that goes', () => {
+  it('blocks approval unless the live guest is the requested one', () => {
     const obstacle = (fields: Record<string, unknown>) => deletionObstacle(requestWith(), compared(fields));
     const changes = [{ key: 'name', when_asked: 'db-01', now: 'payroll-prod' }];
     assert.equal(obstacle({ live: 'same' }), null);
     assert.equal(obstacle({ live: 'changed', changes, material: false }), null);
+    const changed = approvalViewMessages.guestChanged({ guest, keys: 'name' });
+    assert.equal(obstacle({ live: 'changed', changes, material: true }), changed);
+    assert.equal(obstacle({ live: 'changed', changes }), changed, 'a server that does not report `material`');
     assert.match(
-      obstacle({ live: 'changed', changes, material: true }) ?? '',
-      /has changed .*\(name\).*ask again/,
+      obstacle({ live: 'replaced' }) ?? '',
+      messagePattern(approvalViewMessages.guestReplaced, { guest }),
     );
-    assert.match(obstacle({ live: 'changed', changes }) ?? '', /has changed/, 'a server that does not tell');
-    assert.match(obstacle({ live: 'replaced' }) ?? '', /is another guest now/);
-    assert.match(obstacle({ live: 'gone' }) ?? '', /no longer exists/);
-    assert.match(obstacle({ live: 'unknown' }) ?? '', /could not be compared/);
-    assert.match(obstacle({ live: 'word of tomorrow' }) ?? '', /could not be compared/);
+    assert.equal(obstacle({ live: 'gone' }), approvalViewMessages.guestDeleted({ guest }));
+    for (const live of ['unknown', 'word of tomorrow'])
+      assert.match(
+        obstacle({ live }) ?? '',
+        messagePattern(approvalViewMessages.comparisonFailed, { guest }),
+      );
   });
 
-  it('never calls a comparison that failed or is not reported the same', () => {
-    for (const comparison of [
-      { kind: 'failed', message: 'no answer' },
-      { kind: 'read', comparison: compared({ live: 'word of tomorrow' }) },
+  it('never shows a failed or unrecognized comparison as unchanged', () => {
+    for (const [comparison, label] of [
+      [{ kind: 'failed', message: 'no answer' }, requestPageMessages.notCompared()],
+      [{ kind: 'read', comparison: compared({ live: 'word of tomorrow' }) }, stateMessages.notReported()],
     ] as const)
-      assert.match(pageText(page({ comparison })), /When asked and now:\n(not compared|not reported) /);
+      assert.ok(
+        firstLineOf(page({ comparison }), requestPageMessages.comparisonTitle()).startsWith(label),
+        label,
+      );
   });
 
-  it('says how four eyes stand', () => {
-    const standing = (me: Me | null) => /Four eyes:\n(.*)/.exec(pageText(page({ me })))?.[1] ?? '';
-    assert.match(standing(meWith()), /^four eyes enforced by the server · You are tom/);
-    assert.match(standing(meWith({ four_eyes: false })), /^server does not enforce four eyes/);
-    assert.match(standing(meWith({ self_approval_allowed: true })), /^own requests may be approved/);
-    assert.match(standing(null), /^not reported/);
+  it('shows whether two-person approval is enforced', () => {
+    const lineFor = (me: Me | null) => firstLineOf(page({ me }), requestPageMessages.fourEyesTitle());
+    assert.equal(
+      lineFor(meWith()),
+      `${approvalViewMessages.fourEyesEnforced()} · ${requestPageMessages.youCanApprove({ user: 'tom' })}`,
+    );
+    assert.ok(lineFor(meWith({ four_eyes: false })).startsWith(approvalViewMessages.fourEyesNotEnforced()));
+    assert.ok(
+      lineFor(meWith({ self_approval_allowed: true })).startsWith(requestPageMessages.selfApprovalAllowed()),
+    );
+    assert.ok(lineFor(null).startsWith(stateMessages.notReported()));
   });
 
-  it('compares both sides key by key', () => {
+  it('builds both sides of the diff key by key', () => {
     const texts = comparisonTexts(
       requestWith(),
       compared({ live: 'changed', changes: [{ key: 'cores', when_asked: '2', now: '4' }] }),
@@ -222,12 +285,13 @@ describe('page of a deletion request', () => {
     assert.match(texts.now, /^cores: 4$/m);
     assert.match(texts.now, /^scsi0: /m);
     const gone = comparisonTexts(requestWith(), compared({ live: 'gone' }));
-    assert.match(gone.now, /no longer exists/);
+    assert.match(gone.now, messagePattern(requestPageMessages.guestDeleted));
     assert.doesNotMatch(gone.now, /scsi0/);
   });
 
-  it('offers to shut down a guest that has to be off to be destroyed', () => {
-    const offers = (fields: Partial<DeletionFacts>) => 'Shut Down…' in decisions(page(fields));
+  it('offers to shut down a running guest before it is destroyed', () => {
+    const offers = (fields: Partial<DeletionFacts>) =>
+      verbButton('shutdown', []).label in decisions(page(fields));
     const runningGuest = 'guest:c.prod/105';
     assert.ok(offers({ runningGuest }));
     assert.ok(!offers({}));
@@ -235,8 +299,8 @@ describe('page of a deletion request', () => {
   });
 });
 
-describe('questions before a deletion', () => {
-  it('ask for the VMID to approve and for the name to destroy', () => {
+describe('confirmations of an approval request', () => {
+  it('require the VMID to approve and the name to execute', () => {
     const approve = approveConfirmation(requestWith(), nowMs);
     assert.equal(approve.kind === 'typed' && approve.expected, '105');
     const execute = executeConfirmation(requestWith(), nowMs);
@@ -244,7 +308,11 @@ describe('questions before a deletion', () => {
     assert.equal(execute.expected, 'db-01');
     assert.equal(
       execute.prompt,
-      "2 disks, 40 GiB, gone for good; HA: Rule keep-db goes with it. Type the guest's name to destroy it.",
+      [
+        requestStateMessages.disksDeleted({ disks }),
+        changeTextMessages.haConsequence({ consequence: 'Rule keep-db goes with it.' }),
+        approvalViewMessages.typeNameToConfirm(),
+      ].join(' '),
     );
     const nameless = executeConfirmation(requestWith({ name: null }), nowMs);
     assert.equal(nameless.kind === 'typed' && nameless.expected, '105');
@@ -256,7 +324,8 @@ describe('questions before a deletion', () => {
     };
     const back = executeConfirmation(requestWith({ action: 'rollback', snapshot }), nowMs);
     assert.ok(back.kind === 'typed');
-    assert.match(back.title, /^Roll Back .*db-01 to before-upgrade now$/);
-    assert.match(back.prompt, /written to its disks in the last 2 h is lost/);
+    const subject = rollbackRequestMessages.command({ guest });
+    assert.equal(back.title, changeTextMessages.withSnapshot({ subject, snapshot: 'before-upgrade' }));
+    assert.match(back.prompt, messagePattern(requestStateMessages.rollbackLoss, { age: '2h' }));
   });
 });

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
+import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { badgeText, decisionsWaiting, deletionRows } from '../../../../src/ui/approvals/deletionRows.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, pictureWith, requestWith } from './deletionSupport.ts';
 
 const outline = (rows: readonly ListRow[]): unknown[] =>
@@ -8,8 +13,11 @@ const outline = (rows: readonly ListRow[]): unknown[] =>
     children.length === 0 ? `${label} | ${description}` : [label, ...outline(children)],
   );
 
-describe('rows of the deletion requests', () => {
-  it('say who we are, then what waits for whom', () => {
+const identity = approvalViewMessages.approver({ user: 'tom' });
+const expiration = approvalViewMessages.expiresIn({ duration: '6d' });
+
+describe('the rows of the Approvals view', () => {
+  it("show the user's identity, followed by the grouped requests", () => {
     const rows = deletionRows(
       [
         pictureWith({
@@ -29,24 +37,36 @@ describe('rows of the deletion requests', () => {
       ],
       () => nowMs,
     );
+    const details = `prod · ${approvalViewMessages.byUser({ user: 'mira' })} · 2h`;
     assert.deepEqual(outline(rows), [
-      'You are tom | prod-api · may decide',
-      ['Needs my decision', '105 db-01 | prod · by mira · 2 h · 6 d left'],
-      ['Waiting for others', '106 web | prod · by mira · 2 h · 6 d left'],
-      ['Approved', '107 | prod · by mira · 2 h · approved by tom'],
-      ['Closed (30 days)', '108 db-01 | prod · by mira · 2 h · expired'],
+      `${identity} | prod-api`,
+      [approvalViewMessages.groupMine(), `105 db-01 | ${details} · ${expiration}`],
+      [approvalViewMessages.groupOthers(), `106 web | ${details} · ${expiration}`],
+      [
+        approvalViewMessages.groupApproved(),
+        `107 | ${details} · ${requestStateMessages.approved({ approver: 'tom' })}`,
+      ],
+      [approvalViewMessages.groupClosed(), `108 db-01 | ${details} · ${requestStateMessages.expired()}`],
     ]);
   });
 
-  it('tell screen readers the whole of it', () => {
+  it('have a complete label for screen readers', () => {
     const [, group] = deletionRows([pictureWith({ requests: [requestWith()] })], () => nowMs);
     assert.equal(
       group?.children[0]?.accessibleLabel,
-      'deletion request 42, vm 105 db-01, cluster prod, needs your decision, asked by mira, 2 h ago, 6 d left',
+      [
+        destroyRequestMessages.title({ id: 42 }),
+        vmLabel(105, 'db-01'),
+        approvalViewMessages.onCluster({ cluster: 'prod' }),
+        requestStateMessages.needsYourApproval(),
+        approvalViewMessages.requestedBy({ user: 'mira' }),
+        approvalViewMessages.ago({ age: '2h' }),
+        expiration,
+      ].join(', '),
     );
   });
 
-  it('offer in the menu what may be done, and nothing else', () => {
+  it('offer only the allowed actions in the context menu', () => {
     const contextOf = (request: ReturnType<typeof requestWith>): string | undefined =>
       deletionRows([pictureWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
     assert.equal(contextOf(requestWith()), 'deletion+pending+approve+reject');
@@ -54,22 +74,25 @@ describe('rows of the deletion requests', () => {
     assert.equal(contextOf(requestWith({ may: null })), 'deletion+pending');
   });
 
-  it('count in the badge what waits for us alone, and name what is not known', () => {
+  it('count only requests that the user can approve, and list unavailable servers in the badge', () => {
     const pictures = [
       pictureWith({ requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, may: null })] }),
       pictureWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
     ];
     assert.equal(decisionsWaiting(pictures), 1);
-    assert.equal(badgeText(pictures), '1 waits for your decision; lab not readable');
+    assert.equal(
+      badgeText(pictures),
+      `${approvalViewMessages.badge({ count: 1 })}; ${approvalViewMessages.serverUnavailable({ connection: 'lab' })}`,
+    );
   });
 
-  it('say plainly when the server does not keep four eyes', () => {
+  it('warn if the server does not enforce two-person approval', () => {
     const [row] = deletionRows([pictureWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
-    assert.match(row?.accessibleLabel ?? '', /the server does not enforce four eyes/);
+    assert.match(row?.accessibleLabel ?? '', messagePattern(approvalViewMessages.fourEyesNotEnforced));
     assert.equal(row?.state?.tone, 'warn');
   });
 
-  it('keep what was known when the server cannot be read, and say which server keeps no requests', () => {
+  it('keep the requests of an unavailable server, and list servers without approvals', () => {
     const rows = deletionRows(
       [
         pictureWith({ requests: [requestWith()], failure: 'prod-api: no answer.' }),
@@ -79,19 +102,24 @@ describe('rows of the deletion requests', () => {
     );
     assert.deepEqual(
       rows.map(({ label }) => label),
-      ['You are tom', 'prod-api: not readable', 'Needs my decision', 'old-api'],
+      [
+        identity,
+        approvalViewMessages.serverUnavailable({ connection: 'prod-api' }),
+        approvalViewMessages.groupMine(),
+        'old-api',
+      ],
     );
   });
 
-  it('forget closed requests after thirty days', () => {
+  it('hide closed requests after 30 days', () => {
     const old = requestWith({ state: 'succeeded', updated_at: nowMs / 1000 - 31 * 86_400 });
     assert.deepEqual(
       deletionRows([pictureWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
-      ['You are tom', 'Nothing waits for a second person.'],
+      [identity, approvalViewMessages.empty()],
     );
   });
 
-  it('let no name of a guest or person draw an icon or break a line', () => {
+  it('remove control characters from guest and user names', () => {
     const [, group] = deletionRows(
       [pictureWith({ requests: [requestWith({ name: 'a\nb\u202e', requested_by: 'x\u0000y' })] })],
       () => nowMs,

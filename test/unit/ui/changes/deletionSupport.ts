@@ -10,7 +10,7 @@ export const nowMs = Date.UTC(2026, 0, 10, 12);
 const may = { allowed: true, code: null, message: null };
 const no = (message: string) => ({ allowed: false, code: 'x', message });
 
-/** A request of mira's as tom sees it, two hours old. */
+/** Builds a request that mira created two hours ago, as the server reports it to tom. */
 export function requestWith(fields: Record<string, unknown> = {}): DeletionRequest {
   return deletionRequestSchema.parse({
     id: 42,
@@ -45,7 +45,7 @@ export function requestWith(fields: Record<string, unknown> = {}): DeletionReque
   });
 }
 
-/** The same as mira sees it. */
+/** Builds the same request as the server reports it to mira. */
 export function ownRequest(fields: Record<string, unknown> = {}): DeletionRequest {
   return requestWith({
     may: {
@@ -57,6 +57,7 @@ export function ownRequest(fields: Record<string, unknown> = {}): DeletionReques
   });
 }
 
+/** Builds the identity of tom, who can approve requests. */
 export function meWith(fields: Record<string, unknown> = {}): Me {
   return meSchema.parse({
     actor: 'tom',
@@ -68,6 +69,7 @@ export function meWith(fields: Record<string, unknown> = {}): Me {
   });
 }
 
+/** Builds the polled data of a server that supports approvals. */
 export function pictureWith(fields: Partial<DeskPicture> = {}): DeskPicture {
   return {
     connectionId: 'api',

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { completionsAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
+import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 import { newIntentText } from '../../../../src/ui/documents/newIntent.ts';
 import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { planFindings } from '../../../../src/ui/plans/planFindings.ts';
+import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const document = (...guest: string[]): string =>
   [
@@ -15,29 +18,31 @@ const document = (...guest: string[]): string =>
   ].join('\n');
 const messages = (text: string): string[] => readIntent(text, 'yaml').findings.map(({ message }) => message);
 
-describe('help in an intent document', () => {
-  it('asks for no node of a guest that exists, and for one of a new guest', () => {
+describe('editing help for an intent document', () => {
+  it('requires a node only for a new guest', () => {
     assert.deepEqual(messages(document('op: update', 'kind: qemu', 'vmid: 105', 'cores: 2')), []);
     assert.deepEqual(messages(document('op: delete', 'kind: lxc', 'vmid: 201', 'reason: old one')), []);
-    assert.deepEqual(messages(document('op: create', 'kind: qemu', 'vmid: 105')), ['node is missing.']);
+    assert.deepEqual(messages(document('op: create', 'kind: qemu', 'vmid: 105')), [
+      intentEditorMessages.missing({ field: 'node' }),
+    ]);
   });
 
-  it('names the cause: an empty value, a tab, a size in bytes', () => {
+  it('explains an empty value, a tab and a size in bytes', () => {
     const base = ['op: update', 'kind: qemu', 'vmid: 105'];
     assert.deepEqual(messages(document(...base, 'description:')), [
-      'description is empty. Enter a value, or remove the line.',
+      intentEditorMessages.emptyValue({ field: 'description' }),
     ]);
     assert.deepEqual(messages(document(...base, 'disks: [{ key: scsi0, size_gib: }]')), [
-      'disks.0.size_gib is empty. Enter a value, or remove the line.',
+      intentEditorMessages.emptyValue({ field: 'disks.0.size_gib' }),
     ]);
-    assert.match(messages(`${document(...base)}\n\tcores: 2`)[0] ?? '', /indented with a tab/);
+    assert.equal(messages(`${document(...base)}\n\tcores: 2`)[0], intentEditorMessages.tabIndentation());
     assert.match(
       messages(document(...base, `memory_mib: ${4096 * 1024 ** 2}`))[0] ?? '',
-      /looks like bytes: write 4096, which is MiB/,
+      messagePattern(intentEditorMessages.looksLikeBytes, { value: 4096, unit: 'MiB' }),
     );
   });
 
-  it('offers the node that the cluster reports in place of the wrong one', () => {
+  it("offers the guest's actual node as a quick fix", () => {
     const text = document('op: update', 'kind: qemu', 'vmid: 105', 'node: pve1', 'cores: 2');
     const read = readIntent(text, 'yaml');
     assert.ok(read.document);
@@ -58,11 +63,14 @@ describe('help in an intent document', () => {
       ],
     });
     const [finding] = planFindings({ plan, guests: read.document.guests }, read.source);
-    assert.deepEqual(finding?.fix, { title: 'Change node to pve2', text: 'pve2' });
+    assert.deepEqual(finding?.fix, {
+      title: planPageMessages.quickFix({ field: 'node', value: 'pve2' }),
+      text: 'pve2',
+    });
     assert.equal(text.slice(finding?.range.start, finding?.range.end), 'pve1');
   });
 
-  it('completes numbers of the kind that is written', () => {
+  it("suggests only VMIDs of the entry's kind", () => {
     const facts: IntentFacts = {
       clusters: () => [],
       nodes: () => [],
@@ -81,7 +89,7 @@ describe('help in an intent document', () => {
     assert.deepEqual(offers('lxc'), ['201 dns · pve2']);
   });
 
-  it('begins with examples that hold in the chosen cluster once their marks are removed', () => {
+  it('starts a new document with examples that are valid when uncommented', () => {
     const text = newIntentText({
       cluster: 'lab',
       node: 'pve1',

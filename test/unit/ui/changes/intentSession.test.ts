@@ -1,16 +1,24 @@
 import assert from 'node:assert/strict';
+import { voteFigures } from '../../../../src/domain/states/quorumStates.ts';
+import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { applyConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { IntentRefused } from '../../../../src/ui/changes/intentPort.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
+import { applyBlockerMessages } from '../../../../src/ui/plans/applyBlockerMessages.ts';
+import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
 import { runSentence } from '../../../../src/ui/plans/runSection.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildCluster, buildFleet, buildGuest, FakeConnection } from '../../../support/fleetBuilders.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { buildPlan, buildRun, documentText, openSession, vmidLines, wireVerdict } from './support.ts';
 
 type Opened = ReturnType<typeof openSession>;
 
-describe('an intent document from plan to run', () => {
+describe('IntentSession', () => {
   let opened: Opened;
-  const short = () => opened.session.refusals().map((refusal) => refusal.short);
+  const blockerCodes = () => opened.session.refusals().map(({ code }) => code);
   const page = () => opened.session.view();
 
   beforeEach(() => {
@@ -21,10 +29,10 @@ describe('an intent document from plan to run', () => {
     opened.model.dispose();
   });
 
-  it('plans the guests of the document in their order and may then be applied', async () => {
-    assert.deepEqual(short(), ['not planned']);
+  it('plans the guests in document order and enables Apply', async () => {
+    assert.deepEqual(blockerCodes(), ['notPlanned']);
     await opened.session.makePlan();
-    assert.deepEqual(short(), []);
+    assert.deepEqual(blockerCodes(), []);
     const [asked] = opened.port.planned as { cluster: string; diffs: { op: string }[] }[];
     assert.equal(asked?.cluster, 'prod');
     assert.deepEqual(
@@ -35,11 +43,16 @@ describe('an intent document from plan to run', () => {
       page().groups.map(({ id }) => id),
       ['delete', 'create', 'update'],
     );
-    assert.equal(page().counts, '1 create · 1 update · 1 delete by request');
-    assert.deepEqual(page().apply, { label: 'Apply 3 Changes', off: null });
+    assert.equal(
+      page().counts,
+      [changeTextMessages.createCount, changeTextMessages.updateCount, changeTextMessages.deleteCount]
+        .map((format) => format({ count: 1 }))
+        .join(', '),
+    );
+    assert.deepEqual(page().apply, { label: changeTextMessages.applyButton({ count: 3 }), off: null });
   });
 
-  it('says of plan, question and run that they are about the demo, beside a real cluster of that name', async () => {
+  it('marks the demo cluster in the plan, confirmation and run if a real cluster has the same name', async () => {
     const { model, connection, session } = opened;
     model.setConnections([
       { id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection },
@@ -47,16 +60,17 @@ describe('an intent document from plan to run', () => {
     ]);
     session.chooseConnection('demo');
     await session.makePlan();
-    assert.match(JSON.stringify(page()), /→ prod \(demo\)/);
+    const name = `prod (${labelMessages.demoCluster()})`;
+    assert.equal(page().subtitle, `shop.proxbox-intent.yaml → ${name}`);
     const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.subjectName() ?? '');
     assert.deepEqual(
       [question.title, question.kind === 'typed' && question.expected],
-      ['Apply Plan to prod (demo)', 'prod'],
+      [changeTextMessages.applyProtectedTitle({ cluster: name }), 'prod'],
     );
-    assert.equal((await session.apply()).picture().cluster, 'prod (demo)');
+    assert.equal((await session.apply()).picture().cluster, name);
   });
 
-  it('knows the lines its rows come from, also after lines were added above', async () => {
+  it('updates the line numbers of its rows after an edit', async () => {
     await opened.session.makePlan();
     opened.session.setText(`# a word\n${documentText}`);
     const lines = page()
@@ -67,10 +81,10 @@ describe('an intent document from plan to run', () => {
       lines,
       vmidLines.map((line) => line + 1),
     );
-    assert.deepEqual(short(), [], 'a comment changes no guest');
+    assert.deepEqual(blockerCodes(), [], 'a comment changes no guest');
   });
 
-  it('shows what an update changes beside the warning about it', async () => {
+  it("shows an update's changes next to its warning", async () => {
     const warned = { verdict: 'warning', message: 'At its next start.' };
     opened.port.planReply = buildPlan({ verdicts: [wireVerdict(1, 'update', 101, warned)] });
     await opened.session.makePlan();
@@ -78,7 +92,7 @@ describe('an intent document from plan to run', () => {
     assert.deepEqual([row?.summary, row?.notes], ['At its next start.', ['memory 2048 → 4096']]);
   });
 
-  it('puts blocked changes first and takes Apply off with their number', async () => {
+  it('lists blocked changes first and disables Apply', async () => {
     opened.port.planReply = buildPlan({
       permitted: false,
       verdicts: [
@@ -98,7 +112,7 @@ describe('an intent document from plan to run', () => {
       ],
     });
     await opened.session.makePlan();
-    assert.deepEqual(page().apply?.off, '1 blocked');
+    assert.deepEqual(page().apply?.off, applyBlockerMessages.blockedChanges({ count: 1 }));
     assert.equal(page().groups[0]?.id, 'blocked');
     const findings = opened.session.findings();
     assert.deepEqual(
@@ -109,23 +123,29 @@ describe('an intent document from plan to run', () => {
       ]),
       [['error', 'cores needs the guest off', '4096']],
     );
-    await assert.rejects(opened.session.apply(), /blocked\. Nothing was changed/);
+    await assert.rejects(
+      opened.session.apply(),
+      messagePattern(applyBlockerMessages.blockedChangesText, { count: 1 }),
+    );
     assert.equal(opened.port.applied.length, 0);
   });
 
-  it('shows the last plan, marked, while the document has a fault', async () => {
+  it('keeps showing the last valid plan while the document has an error', async () => {
     await opened.session.makePlan();
     opened.session.setText(documentText.replace('vmid: 140', 'vmid 140'));
-    assert.deepEqual(short(), ['document has errors']);
-    assert.equal(page().header.freshness.label, 'last good plan');
+    assert.deepEqual(blockerCodes(), ['documentErrors']);
+    assert.equal(page().header.freshness.code, planPageMessages.lastValidPlan.code);
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
-    assert.match(page().header.banners[0]?.why ?? '', /^Line 6: /);
-    assert.equal(page().planAgain?.off, 'document has errors');
+    assert.match(
+      page().header.banners[0]?.why ?? '',
+      messagePattern(planPageMessages.errorAtLine, { line: 6 }),
+    );
+    assert.equal(page().planAgain?.off, applyBlockerMessages.documentErrors());
     opened.session.setText(documentText);
-    assert.deepEqual(short(), []);
+    assert.deepEqual(blockerCodes(), []);
   });
 
-  it('takes Apply off when a guest in the document changed, and keeps no verdict on it', async () => {
+  it('disables Apply and drops the verdict when a guest is edited', async () => {
     opened.port.planReply = buildPlan({
       verdicts: [
         wireVerdict(0, 'create', 140, { verdict: 'warning', message: 'pve2 has 3 GiB left' }),
@@ -135,53 +155,57 @@ describe('an intent document from plan to run', () => {
     await opened.session.makePlan();
     assert.equal(opened.session.findings().length, 1);
     opened.session.setText(documentText.replace('name: web-4', 'name: web-5'));
-    assert.deepEqual(short(), ['document changed']);
+    assert.deepEqual(blockerCodes(), ['documentChanged']);
     assert.equal(opened.session.findings().length, 0);
   });
 
-  it('expires by the server’s span, whatever its clock says', async () => {
+  it("expires after the plan's lifetime, regardless of the server's clock", async () => {
     await opened.session.makePlan();
     await opened.clock.advance(299_000);
-    assert.ok(!short().includes('expired'));
+    assert.ok(!blockerCodes().includes('expired'));
     let reported = 0;
     opened.session.onDidChange(() => {
       reported += 1;
     });
     await opened.clock.advance(1_000);
-    assert.ok(short().includes('expired'));
-    assert.ok(reported > 0, 'the page is told at the end');
+    assert.ok(blockerCodes().includes('expired'));
+    assert.ok(reported > 0, 'the expiration fires a change event');
     assert.equal(page().expiresAtMs, null);
   });
 
-  it('says what moved since the plan', async () => {
+  it('reports a guest that has changed since the plan was created', async () => {
     await opened.session.makePlan();
     opened.connection.change({ guests: [buildGuest(101, { node: 'pve3' })] }, [], opened.clock.now());
     await opened.clock.advance(250);
-    assert.deepEqual(short(), ['state moved']);
-    assert.match(opened.session.refusals()[0]?.sentence ?? '', /Guest 101 changed .*node was pve1, is pve3/);
+    assert.deepEqual(blockerCodes(), ['clusterChanged']);
+    assert.match(
+      opened.session.refusals()[0]?.sentence ?? '',
+      messagePattern(applyBlockerMessages.guestChanged, {
+        vmid: 101,
+        field: 'node',
+        before: 'pve1',
+        after: 'pve3',
+      }),
+    );
   });
 
-  it('is off without trust, without quorum, with writes off, and where quorum was not reported', async () => {
+  it('disables Apply without workspace trust, quorum, write access or a known quorum state', async () => {
     await opened.session.makePlan();
     opened.window.trusted = false;
-    assert.deepEqual(short(), ['restricted mode']);
-    await assert.rejects(opened.session.apply(), /restricted mode/);
+    assert.deepEqual(blockerCodes(), ['restrictedMode']);
+    await assert.rejects(opened.session.apply(), messagePattern(applyBlockerMessages.restrictedModeText));
     opened.window.trusted = true;
 
-    opened.connection.change(
-      {
-        clusters: [
-          buildCluster('prod', {
-            quorum: { state: 'notQuorate', votes: 2, expectedVotes: 5, neededVotes: 3, approximate: false },
-          }),
-        ],
-      },
-      [],
-      opened.clock.now(),
-    );
+    const cluster = buildCluster('prod', {
+      quorum: { state: 'notQuorate', votes: 2, expectedVotes: 5, neededVotes: 3, approximate: false },
+    });
+    opened.connection.change({ clusters: [cluster] }, [], opened.clock.now());
     await opened.clock.advance(250);
-    assert.deepEqual(short(), ['no quorum']);
-    assert.match(opened.session.refusals()[0]?.sentence ?? '', /no quorum \(votes 2 of 5, need 3\)/);
+    assert.deepEqual(blockerCodes(), ['noQuorum']);
+    assert.match(
+      opened.session.refusals()[0]?.sentence ?? '',
+      messagePattern(applyBlockerMessages.noQuorumWithVotesText, { votes: voteFigures(cluster.quorum) }),
+    );
     opened.connection.change({ clusters: [buildCluster()] }, [], opened.clock.now());
     await opened.clock.advance(250);
 
@@ -190,38 +214,45 @@ describe('an intent document from plan to run', () => {
       blockers: [{ code: 'writes_disabled', message: 'Writing is switched off on this server.' }],
     });
     await opened.session.makePlan();
-    assert.deepEqual(short(), ['writes off']);
+    assert.deepEqual(blockerCodes(), ['writesDisabled']);
     assert.deepEqual(page().header.banners[0]?.buttons, [
-      { label: 'Turn On Writes…', action: { kind: 'turnOnWrites', id: 'cluster:c0.prod' } },
+      { label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: 'cluster:c0.prod' } },
     ]);
     opened.port.planReply = buildPlan({ quorum: { quorate: null, votes: null, needed: null } });
     await opened.session.makePlan();
-    assert.deepEqual(short(), ['quorum unknown']);
+    assert.deepEqual(blockerCodes(), ['quorumUnknown']);
     assert.equal(opened.port.applied.length, 0);
   });
 
-  it('is off when nothing is left to apply, and tells what is not in force yet', async () => {
+  it('disables Apply when nothing is left to apply, and says what is still pending', async () => {
     const waits = { code: 'waits_for_restart', verdict: 'warning', message: 'cores is saved already.' };
     for (const [verdict, sentence] of [
-      [wireVerdict(0, 'update', 101, { no_change: true }), /^The cluster already matches the document/],
-      [wireVerdict(0, 'update', 101, { no_change: true, findings: [waits] }), /waits for the next start/],
-      [wireVerdict(0, 'delete', 105, { no_change: true }), /its request shows the state/],
+      [wireVerdict(0, 'update', 101, { no_change: true }), applyBlockerMessages.upToDateText()],
+      [
+        wireVerdict(0, 'update', 101, { no_change: true, findings: [waits] }),
+        applyBlockerMessages.pendingRestartText(),
+      ],
+      [wireVerdict(0, 'delete', 105, { no_change: true }), applyBlockerMessages.deletionRequestedText()],
     ] as const) {
       opened.port.planReply = buildPlan({ verdicts: [verdict] });
       await opened.session.makePlan();
-      assert.deepEqual(short(), ['nothing to change']);
-      assert.match(opened.session.refusals()[0]?.sentence ?? '', sentence);
+      assert.deepEqual(blockerCodes(), ['noChanges']);
+      assert.equal(opened.session.refusals()[0]?.sentence, sentence);
     }
-    assert.equal(page().groups[0]?.rows[0]?.summary, 'Can be applied.', 'never "live already" of a deletion');
+    assert.equal(
+      page().groups[0]?.rows[0]?.summary,
+      'Can be applied.',
+      'a deletion is never shown as up to date',
+    );
   });
 
-  it('is off when what the console knows of the cluster is old', async () => {
+  it("disables Apply when the cluster's data is stale", async () => {
     await opened.session.makePlan();
     await opened.clock.advance(120_000);
-    assert.ok(short().includes('stale'));
+    assert.ok(blockerCodes().includes('stale'));
   });
 
-  it('keeps the plan when planning again fails, and says why', async () => {
+  it('keeps the plan and shows the error when planning again fails', async () => {
     await opened.session.makePlan();
     opened.port.planReply = new Error('prod: no answer within 5 s. Try again.');
     await opened.session.makePlan();
@@ -229,18 +260,18 @@ describe('an intent document from plan to run', () => {
     assert.match(page().header.banners[0]?.why ?? '', /no answer within 5 s/);
   });
 
-  it('names a cluster that is not connected', async () => {
+  it('reports a cluster that is not connected', async () => {
     opened.session.setText(documentText.replace('cluster: prod', 'cluster: prdo'));
     assert.match(
       opened.session.findings()[0]?.message ?? '',
-      /No connected cluster is called "prdo". Known: prod\./,
+      messagePattern(applyBlockerMessages.unknownCluster, { cluster: 'prdo', clusters: 'prod' }),
     );
     await opened.session.makePlan();
     assert.equal(opened.port.planned.length, 0);
     assert.equal(page().header.freshness.tone, 'fail');
   });
 
-  it('applies the plan it shows, follows it to the end and is then used up', async () => {
+  it('applies the plan once and follows the run to its end', async () => {
     await opened.session.makePlan();
     const follower = await opened.session.apply();
     assert.deepEqual(
@@ -253,9 +284,12 @@ describe('an intent document from plan to run', () => {
     assert.deepEqual(
       page().groups[0]?.rows.map(({ label, run }) => [label, run?.state.label]),
       [
-        ['vm 140 web-4', 'done 9 s'],
-        ['vm 101 guest-101', 'running'],
-        ['vm 105 guest-105', 'waiting'],
+        [
+          vmLabel(140, 'web-4'),
+          planPageMessages.completedIn({ state: runStateMessages.completed(), duration: '9s' }),
+        ],
+        [vmLabel(101, 'guest-101'), runStateMessages.running()],
+        [vmLabel(105, 'guest-105'), runStateMessages.waiting()],
       ],
     );
     assert.deepEqual([page().run?.done, page().run?.total], [1, 3]);
@@ -264,22 +298,33 @@ describe('an intent document from plan to run', () => {
     );
     const ended = await follower.ended();
     assert.equal(ended?.overall, 'partial');
-    assert.match(
-      page().run?.end ?? '',
-      /^Applied in part: 2 of 3\. vm 101 guest-101 failed\. One deletion was asked for/,
+    const failed = (guest: string) =>
+      planPageMessages.itemResult({ guest, state: runStateMessages.failed() });
+    assert.equal(
+      page().run?.end,
+      [
+        planPageMessages.resultPartial({ succeeded: 2, total: 3 }),
+        failed(vmLabel(101, 'guest-101')),
+        planPageMessages.deletionsRequested({ count: 1 }),
+      ].join(' '),
     );
-    assert.deepEqual(short(), ['applied already']);
-    assert.match(
+    assert.deepEqual(blockerCodes(), ['alreadyApplied']);
+    assert.equal(
       runSentence(
         buildRun(['failed', 'outcome_unknown', 'cancelled'], { state: 'done', overall: 'partial' }),
       ),
-      /^Not applied as planned: 0 of 3\. .* failed\. What became of 1 more is not known; look at its guest\. 1 left out\.$/,
+      [
+        planPageMessages.resultNoneAsPlanned({ total: 3 }),
+        failed(vmLabel(140, 'web-4')),
+        planPageMessages.moreOutcomesUnknown({ count: 1 }),
+        runStateMessages.stepsCanceled({ count: 1 }),
+      ].join(' '),
     );
     await opened.session.makePlan();
     assert.equal(page().run, null);
   });
 
-  it('names the cluster that a plan or run is for, whatever the document says by now', async () => {
+  it("keeps showing the plan's cluster after the document names another", async () => {
     await opened.session.makePlan();
     opened.session.setText(documentText.replace('cluster: prod', 'cluster: lab'));
     assert.equal(page().subtitle, 'shop.proxbox-intent.yaml → prod');
@@ -291,7 +336,7 @@ describe('an intent document from plan to run', () => {
     assert.equal(opened.session.target(), null);
   });
 
-  it('calls a plan sent before the server took it over, and makes no other one meanwhile', async () => {
+  it('blocks planning and applying while a plan is being submitted', async () => {
     await opened.session.makePlan();
     const { port, session } = opened;
     let takeOver: () => void = () => undefined;
@@ -304,10 +349,10 @@ describe('an intent document from plan to run', () => {
     };
     const applying = session.apply();
     await settle();
-    assert.equal(page().header.freshness.label, 'sending');
-    assert.equal(page().planAgain?.off, 'sending');
-    assert.equal(session.runPlace?.runUuid, 'run-1', 'a reload now finds it again');
-    await assert.rejects(session.apply(), /being handed to the server/);
+    assert.equal(page().header.freshness.code, planPageMessages.submitting.code);
+    assert.equal(page().planAgain?.off, planPageMessages.submitting());
+    assert.equal(session.runPlace?.runUuid, 'run-1', 'the run can be found after a reload');
+    await assert.rejects(session.apply(), messagePattern(applyBlockerMessages.submittingText));
     await session.makePlan();
     assert.equal(port.planned.length, 1);
     takeOver();
@@ -315,7 +360,7 @@ describe('an intent document from plan to run', () => {
     assert.deepEqual([port.applied.length, page().run?.total], [1, 3]);
   });
 
-  it('keeps the picture of a run while contact is lost, and comes back', async () => {
+  it('keeps the state of a run while disconnected, and reconnects', async () => {
     await opened.session.makePlan();
     await opened.session.apply();
     opened.port.handlers?.onItem(buildRun(['running']).results[0]!);
@@ -329,27 +374,27 @@ describe('an intent document from plan to run', () => {
     assert.deepEqual(page().header.banners, []);
   });
 
-  it('cancels what has not begun, once', async () => {
+  it('sends only one request to cancel the remaining changes', async () => {
     await opened.session.makePlan();
     const follower = await opened.session.apply();
     await Promise.all([follower.cancelRest(), follower.cancelRest()]);
     assert.deepEqual(opened.port.cancelled, ['run-1']);
-    assert.equal(page().run?.cancel?.off, 'changes not started are skipped');
+    assert.equal(page().run?.cancel?.off, planPageMessages.canceling());
   });
 
-  it('loses nothing when the server refuses', async () => {
+  it('keeps the plan when the server rejects it', async () => {
     await opened.session.makePlan();
     opened.port.applyReply = new IntentRefused(
       'prod has changed since plan 3f9c2a was made.',
       'plan_state_moved',
     );
     await assert.rejects(opened.session.apply(), /has changed since/);
-    assert.deepEqual(short(), ['state moved']);
+    assert.deepEqual(blockerCodes(), ['clusterChanged']);
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
     assert.deepEqual([page().run, opened.session.runPlace], [null, null]);
   });
 
-  it('looks for a run whose answer was lost instead of beginning it twice', async () => {
+  it('looks up a run whose response was lost instead of starting it twice', async () => {
     await opened.session.makePlan();
     opened.port.applyReply = new Error('prod: no answer within 30 s.');
     opened.port.knownRun = buildRun(['running', 'queued', 'queued']);
@@ -359,17 +404,17 @@ describe('an intent document from plan to run', () => {
     assert.ok(opened.port.handlers !== null);
   });
 
-  it('says that nothing was changed when the server knows no such run', async () => {
+  it('reports that no changes were made if the server does not know the run', async () => {
     await opened.session.makePlan();
     opened.port.applyReply = new Error('prod: no answer within 30 s.');
-    await assert.rejects(opened.session.apply(), /knows no such run/);
+    await assert.rejects(opened.session.apply(), messagePattern(applyBlockerMessages.runNotStarted));
     assert.equal(page().run, null);
   });
 
-  describe('after its window was loaded anew', () => {
+  describe('after a window reload', () => {
     const place = { connectionId: 'c0', runUuid: 'run-7' };
 
-    it('has its run again, as it stands, and follows it', async () => {
+    it('resumes following the run', async () => {
       opened.port.knownRun = buildRun(['succeeded', 'running', 'queued'], { run_uuid: 'run-7' });
       await opened.session.resume(place);
       assert.equal(page().run?.total, 3);
@@ -380,10 +425,10 @@ describe('an intent document from plan to run', () => {
       );
       assert.equal(opened.session.follower?.isOver, true);
       await opened.session.makePlan();
-      assert.equal(opened.session.runPlace, null, 'another plan takes its place');
+      assert.equal(opened.session.runPlace, null, 'a new plan replaces the run');
     });
 
-    it('waits for a server that does not answer yet, and forgets a run that nobody knows', async () => {
+    it('drops an unknown run, but waits for an unreachable server', async () => {
       opened.port.knownRun = null;
       await opened.session.resume(place);
       assert.equal(opened.session.standing().kind, 'none');
@@ -392,7 +437,7 @@ describe('an intent document from plan to run', () => {
       assert.equal(opened.session.follower?.isOver, false);
     });
 
-    it('leaves a plan alone that was made meanwhile', async () => {
+    it('keeps a plan that was created in the meantime', async () => {
       opened.port.knownRun = buildRun(['running']);
       const resuming = opened.session.resume(place);
       await Promise.all([opened.session.makePlan(), resuming]);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { type LongWatchButton, watchLong } from '../../../../src/ui/changes/longWatch.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
-describe('watching something that takes long', () => {
+describe('watching a long operation', () => {
   let clock: FakeClock;
   let seen: string[];
   let end: () => void;
@@ -23,10 +24,10 @@ describe('watching something that takes long', () => {
       show: async (until) => {
         seen.push('shown');
         await until;
-        seen.push('put away');
+        seen.push('closed');
       },
       ask: (watchedMs) => {
-        seen.push(`asked after ${watchedMs / 1000} s`);
+        seen.push(`prompt at ${watchedMs / 1000}s`);
         return new Promise((resolve) => {
           answer = (button) => {
             resolve(button);
@@ -42,51 +43,51 @@ describe('watching something that takes long', () => {
     });
   });
 
-  it('asks nothing about what ends in time', async () => {
+  it('does not prompt if the operation finishes in time', async () => {
     await clock.advance(119_000);
     end();
     await settle();
     assert.equal(result, 'ended');
-    assert.deepEqual(seen, ['shown', 'put away']);
+    assert.deepEqual(seen, ['shown', 'closed']);
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('asks at the limit, shows the log as often as wanted, and waits on when told to', async () => {
+  it('prompts at the limit, again after opening the log, and again after waiting', async () => {
     await clock.advance(120_000);
-    await answer('Open Task Log');
-    await answer('Keep Waiting');
+    await answer(runStateMessages.openTaskLog());
+    await answer(runStateMessages.keepWaiting());
     await clock.advance(120_000);
-    assert.deepEqual(seen, ['shown', 'asked after 120 s', 'log', 'asked after 120 s', 'asked after 240 s']);
+    assert.deepEqual(seen, ['shown', 'prompt at 120s', 'log', 'prompt at 120s', 'prompt at 240s']);
     assert.equal(result, null);
   });
 
   for (const [how, isAnswered] of [
-    ['is never seen', false],
-    ['is put away', true],
+    ['is ignored', false],
+    ['is dismissed', true],
   ] as const)
-    it(`shows the progress to the end, and notices it, when the question ${how}`, async () => {
+    it(`shows progress until the end if the prompt ${how}`, async () => {
       await clock.advance(120_000);
       if (isAnswered) await answer(undefined);
       await clock.advance(600_000);
-      assert.deepEqual([result, seen], [null, ['shown', 'asked after 120 s']]);
+      assert.deepEqual([result, seen], [null, ['shown', 'prompt at 120s']]);
       end();
       await settle();
-      assert.deepEqual([result, seen.at(-1)], ['ended', 'put away']);
+      assert.deepEqual([result, seen.at(-1)], ['ended', 'closed']);
     });
 
-  it('opens the log also when the question is answered after the end, and asks no more', async () => {
+  it('opens the log from a prompt that is answered after the end, and does not prompt again', async () => {
     await clock.advance(120_000);
     end();
     await settle();
-    await answer('Open Task Log');
-    assert.deepEqual(seen, ['shown', 'asked after 120 s', 'put away', 'log']);
+    await answer(runStateMessages.openTaskLog());
+    assert.deepEqual(seen, ['shown', 'prompt at 120s', 'closed', 'log']);
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('claims no end after it was told to stop', async () => {
+  it('does not report an end after the user stops watching', async () => {
     await clock.advance(120_000);
-    await answer('Stop Watching');
-    assert.deepEqual([result, seen.at(-1)], ['stopped', 'put away']);
+    await answer(runStateMessages.stopWatching());
+    assert.deepEqual([result, seen.at(-1)], ['stopped', 'closed']);
     end();
     await clock.advance(600_000);
     assert.deepEqual([result, seen.length], ['stopped', 3]);

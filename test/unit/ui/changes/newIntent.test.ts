@@ -26,7 +26,7 @@ describe('a new intent document', () => {
     return place;
   };
 
-  it('can be planned as it is: a free number, a node that is there, a storage that takes disks', () => {
+  it('uses a free VMID, an online node and a storage that holds disks', () => {
     const place = placeFor({
       nodes: [
         buildNode('pve1', { online: false }),
@@ -50,12 +50,12 @@ describe('a new intent document', () => {
     );
   });
 
-  it('shows a deletion with a guest that is off, so that the example can be taken to its end', () => {
+  it('uses a stopped guest for the deletion example', () => {
     const guests = [buildGuest(100), buildGuest(101), buildGuest(105, { status: 'stopped' })];
     assert.match(newIntentText(placeFor({ guests })), /op: delete\n.*\n.*vmid: 105/);
   });
 
-  it('takes no storage that holds no disks by default, and names of Proxmox where nothing is known', () => {
+  it("avoids the local storage, and falls back to Proxmox's default names", () => {
     const nodes = [buildNode('pve1', { storages: [storage('local'), storage('local-zfs')] })];
     assert.equal(placeFor({ nodes }).storage, 'local-zfs');
     assert.deepEqual(newIntentPlace('lab', undefined), {
@@ -64,8 +64,8 @@ describe('a new intent document', () => {
   });
 });
 
-describe('the document that changes a guest', () => {
-  it('names its disks with their size, so that one grows by another number', () => {
+describe('a document that updates a guest', () => {
+  it("lists the guest's disks with their current sizes", () => {
     const text = changeGuestText(buildGuest(101), {
       cores: '4',
       scsi10: 'ceph:vm-101-disk-1,size=2T',
@@ -87,7 +87,7 @@ describe('the document that changes a guest', () => {
     });
   });
 
-  it('has an example where the configuration could not be read', () => {
+  it('has an example disk if the configuration could not be loaded', () => {
     assert.match(changeGuestText(buildGuest(101), null), /# {3}- \{ key: scsi0, size_gib: 64 \}/);
   });
 });

@@ -7,12 +7,14 @@ import {
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, requestWith } from './deletionSupport.ts';
 
-describe('the page of a deletion request, open', () => {
+describe('an open approval request page', () => {
   const address = { connectionId: 'api', requestId: 42 };
   let clock: FakeClock;
   let model: FleetModel;
@@ -69,15 +71,15 @@ describe('the page of a deletion request, open', () => {
 
   const text = () => pageText(page.build(clock.now()));
 
-  it('asks the server for a request that is not in the list, and follows the list from then on', async () => {
-    assert.match(text(), /rejected: still billed/);
+  it('fetches a request that is not in the polled list, then follows the list', async () => {
+    assert.match(text(), messagePattern(requestStateMessages.rejected, { reason: 'still billed' }));
     listed = [requestWith()];
     await desk.refresh();
     await settle();
-    assert.match(text(), /needs your decision/);
+    assert.match(text(), messagePattern(requestStateMessages.needsYourApproval));
   });
 
-  it('compares an open request again once the last comparison says little, a closed or hidden one never', async () => {
+  it('repeats the comparison only for an open request on a visible page', async () => {
     assert.equal(compared, 1);
     await clock.advance(60_000);
     await settle();
@@ -97,7 +99,7 @@ describe('the page of a deletion request, open', () => {
     assert.equal(compared, before);
   });
 
-  it('leaves every decision to the command that asks for its confirmation', async () => {
+  it('delegates decisions to the commands, which ask for confirmation', async () => {
     await page.handle({ kind: 'input', name: 'approve', value: '' });
     await page.handle({ kind: 'input', name: 'anything else', value: '' });
     assert.deepEqual(ran, [['proxbox.deletion.approve', address]]);

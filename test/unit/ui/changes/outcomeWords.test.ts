@@ -3,10 +3,16 @@ import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { stateText } from '../../../../src/domain/states/states.ts';
+import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { journalState } from '../../../../src/ui/activity/journalStates.ts';
 import { deletionState, endSentence } from '../../../../src/ui/changes/deletionStates.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { runItemState, runState } from '../../../../src/ui/changes/runStates.ts';
+import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
 import { runSentence } from '../../../../src/ui/plans/runSection.ts';
+import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
 
 const run = (outcome: string | undefined, status = 'succeeded') =>
   runSchema.parse({
@@ -16,75 +22,117 @@ const run = (outcome: string | undefined, status = 'succeeded') =>
     results: [{ index: 0, op: 'update', kind: 'qemu', status, outcome }],
   });
 
-describe('words for the outcome of a change', () => {
-  for (const [outcome, status, item, whole] of [
-    ['done', 'succeeded', 'done', 'applied'],
-    ['done_with_warnings', 'succeeded', 'done with warnings', 'applied with warnings'],
-    ['waits_for_restart', 'succeeded', 'waits for the next start', 'applied · 1 waits for a restart'],
-    ['refused', 'failed', 'refused', 'failed'],
-    ['partly_done', 'failed', 'partly done', 'partly done'],
-    ['unknown', 'outcome_unknown', 'outcome unknown', 'outcome unknown'],
-    [undefined, 'succeeded', 'done', 'applied'],
-    ['a word of a later version', 'failed', 'failed', 'failed'],
+describe('the outcome of a change', () => {
+  for (const [outcome, status, itemState, overallState] of [
+    ['done', 'succeeded', runStateMessages.completed, runStateMessages.applied],
+    [
+      'done_with_warnings',
+      'succeeded',
+      runStateMessages.completedWithWarnings,
+      runStateMessages.appliedWithWarnings,
+    ],
+    [
+      'waits_for_restart',
+      'succeeded',
+      runStateMessages.pendingRestart,
+      runStateMessages.appliedPendingRestart,
+    ],
+    ['refused', 'failed', runStateMessages.rejected, runStateMessages.failed],
+    ['partly_done', 'failed', runStateMessages.partiallyCompleted, runStateMessages.partiallyCompleted],
+    ['unknown', 'outcome_unknown', runStateMessages.outcomeUnknown, runStateMessages.outcomeUnknown],
+    [undefined, 'succeeded', runStateMessages.completed, runStateMessages.applied],
+    ['from_a_later_version', 'failed', runStateMessages.failed, runStateMessages.failed],
   ] as const)
-    it(`${outcome ?? 'none, from an older server'}: ${item}`, () => {
-      const picture = run(outcome, status);
-      assert.equal(picture.results.length, 1);
-      for (const result of picture.results) assert.equal(runItemState(result).label, item);
-      assert.equal(runState(picture).label, whole);
+    it(`maps ${outcome ?? 'a missing outcome'} to ${itemState.code}`, () => {
+      const finished = run(outcome, status);
+      assert.deepEqual(
+        finished.results.map((item) => runItemState(item).code),
+        [itemState.code],
+      );
+      const { code, params } = runState(finished);
+      assert.deepEqual(
+        [code, params],
+        [overallState.code, outcome === 'waits_for_restart' ? { count: 1 } : {}],
+      );
     });
 
-  it('keep the time of a run apart from its count', () => {
+  it('shows the elapsed time of a run separately from its progress', () => {
     const state = runState({ ...run('done'), state: 'running' });
-    assert.equal(stateText({ ...state, sinceMs: 0 }, 30_000), 'running 30 s · 1 of 1');
+    assert.equal(
+      stateText({ ...state, sinceMs: 0 }, 30_000),
+      runStateMessages.runRunningFor({ age: '30s', done: 1, total: 1 }),
+    );
   });
 
-  it('are those of the journal as well', () => {
-    const labelOf = (result: string, outcome?: unknown) =>
-      journalState(auditEntrySchema.parse({ seq: 1, entry_id: 'e', result, outcome })).label;
-    assert.equal(labelOf('succeeded', { outcome: 'waits_for_restart' }), 'waits for the next start');
-    assert.equal(labelOf('succeeded', { outcome: 'done_with_warnings' }), 'done with warnings');
-    assert.equal(labelOf('failed', { outcome: 'partly_done' }), 'partly done');
-    assert.equal(labelOf('outcome_unknown', { outcome: 'unknown' }), 'outcome unknown');
-    assert.equal(labelOf('succeeded', { outcome: 'done' }), 'done');
-    for (const other of [undefined, 'text', { outcome: 'a later word' }, { overall: 'partial' }])
-      assert.equal(labelOf('failed', other), 'failed');
+  it('has the same states in the journal', () => {
+    const codeOf = (result: string, outcome?: unknown) =>
+      journalState(auditEntrySchema.parse({ seq: 1, entry_id: 'e', result, outcome })).code;
+    assert.equal(codeOf('succeeded', { outcome: 'waits_for_restart' }), runStateMessages.pendingRestart.code);
+    assert.equal(
+      codeOf('succeeded', { outcome: 'done_with_warnings' }),
+      runStateMessages.completedWithWarnings.code,
+    );
+    assert.equal(codeOf('failed', { outcome: 'partly_done' }), runStateMessages.partiallyCompleted.code);
+    assert.equal(codeOf('outcome_unknown', { outcome: 'unknown' }), activityMessages.outcomeUnknown.code);
+    assert.equal(codeOf('succeeded', { outcome: 'done' }), activityMessages.succeeded.code);
+    for (const other of [undefined, 'text', { outcome: 'from_a_later_version' }, { overall: 'partial' }])
+      assert.equal(codeOf('failed', other), activityMessages.failed.code);
   });
 
-  it('stand in the sentence that a run ends with', () => {
-    const message = 'Created, with 2 warnings.';
-    const said = (outcome: string, text: string | null = null) => {
-      const picture = run(outcome);
+  it('appears in the summary of a run', () => {
+    const summaryOf = (outcome: string, message: string | null = null) => {
+      const finished = run(outcome);
       return runSentence({
-        ...picture,
-        results: picture.results.map((item) => ({ ...item, message: text })),
+        ...finished,
+        results: finished.results.map((item) => ({ ...item, vmid: 105, message })),
       });
     };
-    assert.equal(said('done'), 'Applied: 1 of 1.');
-    assert.equal(said('waits_for_restart'), 'Applied: 1 of 1. 1 waits for the next start of its guest.');
-    assert.match(said('done_with_warnings', message), /done with warnings: Created, with 2 warnings\.$/);
-  });
-
-  it('and in the notice of a request, with what Proxmox warned of', () => {
-    const ended = (fields: object) =>
-      endSentence(deletionRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }));
+    const applied = planPageMessages.resultApplied({ succeeded: 1, total: 1 });
+    assert.equal(summaryOf('done'), applied);
     assert.equal(
-      ended({ state: 'succeeded', outcome: 'done' }),
-      'lab/vm 105: destroyed. The guest and its disks are gone.',
+      summaryOf('waits_for_restart'),
+      `${applied} ${planPageMessages.pendingRestart({ count: 1 })}`,
     );
-    const warned = { state: 'succeeded', outcome: 'done_with_warnings', warning: 'Disks may be left.' };
-    assert.equal(ended(warned), 'lab/vm 105: destroyed with warnings. Disks may be left.');
+    const warning = 'Created, with 2 warnings.';
+    const item = planPageMessages.itemResult({
+      guest: vmLabel(105),
+      state: runStateMessages.completedWithWarnings(),
+    });
+    assert.equal(summaryOf('done_with_warnings', warning), `${applied} ${item} ${warning}`);
   });
 
-  for (const [outcome, state, label] of [
-    ['done', 'succeeded', 'destroyed'],
-    ['done_with_warnings', 'succeeded', 'destroyed with warnings'],
-    ['partly_done', 'failed', 'partly destroyed'],
-    ['unknown', 'failed', 'outcome unknown'],
-    [undefined, 'failed', 'failed, guest state unclear'],
+  it("appears in the notification of a request, with Proxmox's warning", () => {
+    const notificationOf = (fields: object) =>
+      endSentence(deletionRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }));
+    const guest = vmOnCluster('lab', 105);
+    assert.equal(
+      notificationOf({ state: 'succeeded', outcome: 'done' }),
+      requestStateMessages.result({
+        guest,
+        state: destroyRequestMessages.succeeded(),
+        details: destroyRequestMessages.succeededExplanation(),
+      }),
+    );
+    const warning = 'Disks may be left.';
+    assert.equal(
+      notificationOf({ state: 'succeeded', outcome: 'done_with_warnings', warning }),
+      requestStateMessages.result({
+        guest,
+        state: destroyRequestMessages.succeededWithWarnings(),
+        details: warning,
+      }),
+    );
+  });
+
+  for (const [outcome, state, { code }] of [
+    ['done', 'succeeded', destroyRequestMessages.succeeded],
+    ['done_with_warnings', 'succeeded', destroyRequestMessages.succeededWithWarnings],
+    ['partly_done', 'failed', destroyRequestMessages.partial],
+    ['unknown', 'failed', runStateMessages.outcomeUnknown],
+    [undefined, 'failed', requestStateMessages.failed],
   ] as const)
-    it(`of a destroy, ${outcome ?? 'none, from an older server'}: ${label}`, () => {
+    it(`maps ${outcome ?? 'a missing outcome'} of a deletion to ${code}`, () => {
       const request = deletionRequestSchema.parse({ id: 1, vmid: 105, kind: 'qemu', state, outcome });
-      assert.equal(deletionState(request).label, label);
+      assert.equal(deletionState(request).code, code);
     });
 });

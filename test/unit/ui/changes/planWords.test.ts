@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { applyConfirmation, writesConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { planDiff } from '../../../../src/ui/plans/planDiff.ts';
+import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { buildPlan, wireVerdict } from './support.ts';
 
 const verdict = (over: object, op: 'create' | 'update' | 'delete' = 'update') =>
   planReplySchema.parse({ verdicts: [wireVerdict(0, op, 105, over)] }).verdicts[0]!;
 
-describe('the two sides of a change', () => {
-  it('show what changes, with HA consequences as comments at the end', () => {
+describe('the diff of a change', () => {
+  it('shows the changed keys, followed by the HA consequences as comments', () => {
     const { now, after, title } = planDiff(
       verdict({
         changes: [
@@ -22,20 +26,20 @@ describe('the two sides of a change', () => {
       }),
       'lab',
     );
-    assert.equal(title, 'vm 105 guest-105: now ↔ after');
-    assert.equal(now, '# vm 105 guest-105 on lab/pve1\nmemory: 512\ntags: web\n');
-    assert.equal(
-      after,
-      '# vm 105 guest-105 on lab/pve1\nmemory: 1024\n\n# HA: Rule keep-db loses a member.\n',
-    );
+    const guest = vmLabel(105, 'guest-105');
+    const header = `# ${changeTextMessages.guestOnCluster({ guest, cluster: 'lab' })}/pve1`;
+    assert.equal(title, planPageMessages.diffTitle({ guest }));
+    assert.equal(now, `${header}\nmemory: 512\ntags: web\n`);
+    const ha = changeTextMessages.haConsequence({ consequence: 'Rule keep-db loses a member.' });
+    assert.equal(after, `${header}\nmemory: 1024\n\n# ${ha}\n`);
   });
 
-  it('say that a new guest is not there and that a deletion destroys nothing', () => {
-    assert.match(planDiff(verdict({}, 'create'), 'lab').now, /does not exist yet/);
-    assert.match(planDiff(verdict({}, 'delete'), 'lab').after, /until a second person agrees/);
+  it('notes that a new guest does not exist yet and that a deletion needs approval', () => {
+    assert.match(planDiff(verdict({}, 'create'), 'lab').now, messagePattern(planPageMessages.diffNewGuest));
+    assert.match(planDiff(verdict({}, 'delete'), 'lab').after, messagePattern(planPageMessages.diffDeletion));
   });
 
-  it('cannot be made to look like something else by a value', () => {
+  it('does not let a value imitate another key', () => {
     const { after } = planDiff(
       verdict({ changes: [{ key: 'description', before: null, after: 'a\nmemory: 1\u202e' }] }),
       'lab',
@@ -45,39 +49,59 @@ describe('the two sides of a change', () => {
 });
 
 describe('the confirmation of a plan', () => {
-  it('is a short question on an open cluster', () => {
+  const counts = [
+    changeTextMessages.createCount,
+    changeTextMessages.updateCount,
+    changeTextMessages.deleteCount,
+  ]
+    .map((format) => format({ count: 1 }))
+    .join(', ');
+
+  it('is a short question for an open cluster', () => {
     const asked = applyConfirmation(buildPlan(), 'lab', 'open', null);
     assert.ok(asked.kind === 'modal');
-    assert.equal(asked.title, 'Apply 3 changes to lab?');
-    assert.equal(asked.button, 'Apply 3 Changes');
-    assert.equal(asked.detail, '1 create, 1 update, 1 deletion request. Protection of lab: open.');
+    assert.equal(asked.title, changeTextMessages.applyQuestion({ count: 3, cluster: 'lab' }));
+    assert.equal(asked.button, changeTextMessages.applyButton({ count: 3 }));
+    assert.equal(asked.detail, changeTextMessages.applySummary({ counts, cluster: 'lab', level: 'open' }));
   });
 
-  it('lists the consequences on a guarded one', () => {
+  it('lists the consequences for a guarded cluster', () => {
     const asked = applyConfirmation(buildPlan(), 'lab', 'guarded', null);
     assert.ok(asked.kind === 'modal');
-    assert.match(asked.detail, /Create vm 140 web-4 on pve2/);
-    assert.match(asked.detail, /HA: Rule keep-db goes too\./);
-    assert.match(asked.detail, /Running guests are not stopped\./);
-    assert.match(asked.detail, /Nothing is destroyed/);
+    assert.match(
+      asked.detail,
+      messagePattern(changeTextMessages.changeOnNode, {
+        change: changeTextMessages.createGuest({ guest: vmLabel(140, 'web-4') }),
+        node: 'pve2',
+      }),
+    );
+    assert.match(
+      asked.detail,
+      messagePattern(changeTextMessages.haConsequence, { consequence: 'Rule keep-db goes too.' }),
+    );
+    assert.match(asked.detail, messagePattern(changeTextMessages.guestsKeepRunning));
+    assert.match(asked.detail, messagePattern(changeTextMessages.deletionsNeedApproval));
   });
 
-  it('is typed on a protected one', () => {
+  it('requires typing the name of a protected cluster', () => {
     const asked = applyConfirmation(buildPlan(), 'prod', 'protected', 252_000);
     assert.deepEqual(asked, {
       kind: 'typed',
-      title: 'Apply Plan to prod',
-      prompt:
-        '1 create, 1 update, 1 deletion request. Plan 3f9c2a, valid 4 min 12 s. prod is protected. Type prod to apply.',
+      title: changeTextMessages.applyProtectedTitle({ cluster: 'prod' }),
+      prompt: [
+        changeTextMessages.planSummary({ plan: '3f9c2a', counts }),
+        changeTextMessages.planExpiresIn({ duration: '4m 12s' }),
+        changeTextMessages.typeClusterToApply({ cluster: 'prod', expected: 'prod' }),
+      ].join(' '),
       expected: 'prod',
-      mistake: 'That is not the name of this cluster.',
+      mistake: changeTextMessages.clusterNameMismatch(),
     });
   });
 
-  it('of writes wants the phrase of the contract', () => {
+  it('requires the published phrase to enable writes', () => {
     const asked = writesConfirmation('prod-api');
     assert.ok(asked.kind === 'typed');
     assert.equal(asked.expected, 'allow-edit-and-add-actions');
-    assert.match(asked.prompt, /Everyone using this server/);
+    assert.equal(asked.prompt, changeTextMessages.enableWritesPrompt({ phrase: asked.expected }));
   });
 });

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const good = `version: 1
 cluster: lab
@@ -16,15 +18,15 @@ guests:
     reason: decommissioned
 `;
 
-/** Findings as "text in the document → message". */
+/** Formats each diagnostic as "marked text → message". */
 function reported(text: string, language: 'yaml' | 'json' = 'yaml'): string[] {
   return readIntent(text, language).findings.map(
     ({ range, message }) => `${text.slice(range.start, range.end)} → ${message}`,
   );
 }
 
-describe('reading an intent document', () => {
-  it('reads a good document in both languages to the same', () => {
+describe('parsing an intent document', () => {
+  it('gives the same result for YAML and JSON', () => {
     const yaml = readIntent(good, 'yaml');
     assert.deepEqual(yaml.findings, []);
     assert.equal(yaml.document?.guests.length, 2);
@@ -33,33 +35,51 @@ describe('reading an intent document', () => {
     assert.deepEqual(json.document, yaml.document);
   });
 
-  it('names unknown keys at the key', () => {
+  it('marks unknown keys', () => {
     assert.deepEqual(reported(good.replace('name: web-4', 'nmae: web-4')), [
-      'nmae → "nmae" is not known for op "create".',
+      `nmae → ${intentEditorMessages.unknownKeyForOperation({ key: 'nmae', op: 'create' })}`,
     ]);
-    assert.deepEqual(reported(`${good}colour: red\n`), ['colour → "colour" is not known here.']);
+    assert.deepEqual(reported(`${good}colour: red\n`), [
+      `colour → ${intentEditorMessages.unknownKey({ key: 'colour' })}`,
+    ]);
   });
 
-  it('keeps passwords out, and says why', () => {
+  it('rejects a password without repeating it', () => {
     const [finding = ''] = reported(good.replace('name: web-4', 'password: hunter22'));
-    assert.match(finding, /^password → "password" has no place in a document/);
+    assert.equal(finding, `password → ${intentEditorMessages.passwordKey({ key: 'password' })}`);
     assert.ok(!finding.includes('hunter22'));
   });
 
-  it('finds wrong values at the value and missing ones at the guest', () => {
-    assert.deepEqual(reported(good.replace('vmid: 140', 'vmid: 7')), ['7 → vmid is at least 100.']);
-    assert.deepEqual(reported(good.replace('vmid: 140', 'vmid: "140"')), ['"140" → vmid takes a number.']);
-    assert.deepEqual(reported(good.replace('    node: pve2\n', '')), ['op: create → node is missing.']);
-    assert.deepEqual(reported(good.replace('kind: qemu', 'kind: vm')), ['vm → kind takes qemu or lxc.']);
-    assert.deepEqual(reported(good.replace('op: create', 'op: make')), [
-      'make → op takes create, update or delete.',
-    ]);
-    assert.deepEqual(reported(good.replace('reason: decommissioned', 'reason: x')), [
-      'x → reason has at least 3 characters.',
-    ]);
+  it('marks invalid values at the value, and missing ones at the guest', () => {
+    const oneOf = (values: string, last: string) => intentEditorMessages.alternatives({ values, last });
+    const cases: readonly (readonly [from: string, to: string, marked: string, message: string])[] = [
+      ['vmid: 140', 'vmid: 7', '7', intentEditorMessages.tooSmall({ field: 'vmid', limit: 100 })],
+      ['vmid: 140', 'vmid: "140"', '"140"', intentEditorMessages.expectedNumber({ field: 'vmid' })],
+      ['    node: pve2\n', '', 'op: create', intentEditorMessages.missing({ field: 'node' })],
+      [
+        'kind: qemu',
+        'kind: vm',
+        'vm',
+        intentEditorMessages.invalidChoice({ field: 'kind', values: oneOf('qemu', 'lxc') }),
+      ],
+      [
+        'op: create',
+        'op: make',
+        'make',
+        intentEditorMessages.invalidChoice({ field: 'op', values: oneOf('create, update', 'delete') }),
+      ],
+      [
+        'reason: decommissioned',
+        'reason: x',
+        'x',
+        intentEditorMessages.tooFewCharacters({ field: 'reason', limit: 3 }),
+      ],
+    ];
+    for (const [from, to, marked, message] of cases)
+      assert.deepEqual(reported(good.replace(from, to)), [`${marked} → ${message}`]);
   });
 
-  it('finds a VMID that stands twice, with the first place', () => {
+  it('reports a duplicate VMID with the location of its first use', () => {
     const text = good.replace('vmid: 105', 'vmid: 140');
     const [finding, ...others] = readIntent(text, 'yaml').findings;
     assert.equal(others.length, 0);
@@ -69,28 +89,34 @@ describe('reading an intent document', () => {
     assert.equal(readIntent(text, 'yaml').document, null);
   });
 
-  it('gives faults of syntax their place and keeps the cluster', () => {
+  it('reports syntax errors and still returns the cluster', () => {
     const read = readIntent(good.replace('vmid: 140', 'vmid 140'), 'yaml');
     assert.equal(read.document, null);
     assert.equal(read.cluster, 'lab');
     assert.ok(read.findings.length > 0 && read.findings.every(({ origin }) => origin === 'syntax'));
   });
 
-  it('refuses in JSON what only YAML allows', () => {
+  it('rejects YAML-only syntax in JSON', () => {
     assert.match(
       reported('{"version": 1, "cluster": "lab", "guests": [],}', 'json')[0] ?? '',
-      /This is not JSON/,
+      messagePattern(intentEditorMessages.invalidJson),
     );
-    assert.match(reported("{'version': 1}", 'json')[0] ?? '', /This is not JSON/);
+    assert.match(
+      reported("{'version': 1}", 'json')[0] ?? '',
+      messagePattern(intentEditorMessages.invalidJson),
+    );
   });
 
-  it('says what an empty document needs', () => {
-    assert.match(reported('')[0] ?? '', /The document is empty/);
-    assert.match(reported('# nothing yet\n')[0] ?? '', /The document is empty/);
-    assert.match(reported('just words')[0] ?? '', /The document takes keys with values/);
+  it('explains what an empty document must contain', () => {
+    assert.match(reported('')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
+    assert.match(reported('# nothing yet\n')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
+    assert.match(
+      reported('just words')[0] ?? '',
+      messagePattern(intentEditorMessages.expectedMapping, { field: intentEditorMessages.theDocument() }),
+    );
   });
 
-  it('follows references and merge keys, also where every guest has some', () => {
+  it('resolves aliases and merge keys, even if every guest uses them', () => {
     const guest = (vmid: number) => `  - {<<: *web, vmid: ${vmid}, name: web-${vmid}}\n`;
     const text = `version: 1
 cluster: lab
@@ -111,35 +137,35 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
     });
   });
 
-  it('gives what cannot be followed its place and plain words', () => {
-    const cases: readonly (readonly [from: string, to: string, reported: string])[] = [
-      ['node: pve2', 'node: *home', '*home → Nothing above is named &home.'],
-      ['guests:', 'guests: &all\n  - *all', '*all → *all would contain itself.'],
+  it('explains invalid aliases, tags, duplicate keys and multiple documents', () => {
+    const cases: readonly (readonly [from: string, to: string, expected: string])[] = [
+      ['node: pve2', 'node: *home', `*home → ${intentEditorMessages.undefinedAnchor({ name: 'home' })}`],
+      ['guests:', 'guests: &all\n  - *all', `*all → ${intentEditorMessages.circularAlias({ name: 'all' })}`],
       ['name: web-4', 'name: !secret web-4', '!secret → Unresolved tag: !secret.'],
-      ['name: web-4', 'node: pve1', 'node → "node" appears twice in the same place. Remove one.'],
+      ['name: web-4', 'node: pve1', `node → ${intentEditorMessages.duplicateKey({ key: 'node' })}`],
       [
         'reason: decommissioned\n',
         'reason: decommissioned\n---\nversion: 1\n',
-        '--- → One file holds one document. Put what follows "---" in a file of its own.',
+        `--- → ${intentEditorMessages.multipleDocuments()}`,
       ],
     ];
     for (const [from, to, expected] of cases) assert.deepEqual(reported(good.replace(from, to)), [expected]);
   });
 
-  it('says one thing at a place that breaks two rules', () => {
+  it('reports one problem for a value that violates two rules', () => {
     assert.deepEqual(reported(good.replace('vmid: 140', 'vmid: 99999999999999999999')), [
-      '99999999999999999999 → vmid is at most 999999999.',
+      `99999999999999999999 → ${intentEditorMessages.tooBig({ field: 'vmid', limit: 999999999 })}`,
     ]);
   });
 
-  it('knows the size of a disk in bytes', () => {
+  it('recognizes a disk size that is given in bytes', () => {
     const disks = 'disks: [{ key: scsi0, size_gib: 34359738368 }]';
     assert.deepEqual(reported(good.replace('vmid: 140', `vmid: 140\n    ${disks}`)), [
-      '34359738368 → disks.0.size_gib is at most 1048576. This looks like bytes: write 32, which is GiB.',
+      `34359738368 → ${intentEditorMessages.tooBig({ field: 'disks.0.size_gib', limit: 1048576 })} ${intentEditorMessages.looksLikeBytes({ value: 32, unit: 'GiB' })}`,
     ]);
   });
 
-  it('does not unfold a bomb of references', () => {
+  it('rejects aliases that expand exponentially', () => {
     const bomb = [
       'a: &a [x,x,x,x,x,x,x,x,x,x]',
       ...'bcdefgh'

@@ -1,31 +1,39 @@
 import assert from 'node:assert/strict';
+import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { rejectionQuestion, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { requestWith } from './deletionSupport.ts';
 
 describe('rejecting deletion requests', () => {
-  it('names the guest and who will read the reason', () => {
+  it('names the guest and the requester in the prompt', () => {
     assert.deepEqual(rejectionQuestion([requestWith()]), {
-      title: 'Reject Deletion of prod/vm 105 db-01',
-      prompt: 'Why? mira will read this, and it stays in the journal. (3 to 255 characters)',
+      title: destroyRequestMessages.rejectTitle({ guest: vmOnCluster('prod', 105, 'db-01') }),
+      prompt: approvalViewMessages.rejectPrompt({ requesters: 'mira' }),
     });
   });
 
-  it('names the guests of several, as many as can be read, and each asker once', () => {
+  it('lists at most five guests and each requester once', () => {
     const requests = [1, 2, 3, 4, 5, 6, 7].map((vmid) =>
       requestWith({ vmid, name: null, requested_by: vmid === 7 ? 'anna' : 'mira' }),
     );
+    const guests = [1, 2, 3, 4, 5].map((vmid) => vmOnCluster('prod', vmid)).join(', ');
     assert.deepEqual(rejectionQuestion(requests), {
-      title: 'Reject 7 Requests',
-      prompt:
-        'prod/vm 1, prod/vm 2, prod/vm 3, prod/vm 4, prod/vm 5 and 2 more. Why? mira, anna will read this, and it stays in the journal. (3 to 255 characters)',
+      title: approvalViewMessages.rejectManyTitle({ count: 7 }),
+      prompt: `${guests} ${changeTextMessages.andMore({ count: 2 })}. ${approvalViewMessages.rejectPrompt({ requesters: 'mira, anna' })}`,
     });
   });
 
-  it('tells how many were rejected, and why others were not', () => {
-    assert.equal(rejectionReport(3, []), '3 requests rejected.');
+  it('reports how many were rejected and why others were not', () => {
+    assert.equal(rejectionReport(3, []), approvalViewMessages.rejectedCount({ count: 3 }));
     assert.equal(rejectionReport(1, ['api: no.']), 'api: no.');
-    assert.equal(rejectionReport(3, ['api: no.']), '2 of 3 requests rejected. api: no.');
+    assert.equal(
+      rejectionReport(3, ['api: no.']),
+      `${approvalViewMessages.rejectedSome({ rejected: 2, count: 3 })} api: no.`,
+    );
   });
 
   it('is not offered a second time', () => {
@@ -33,7 +41,7 @@ describe('rejecting deletion requests', () => {
     assert.deepEqual(allowanceOf(requestWith({ state: 'rejected' }), 'reject'), {
       allowed: false,
       code: 'rejected',
-      message: 'It was rejected already.',
+      message: requestStateMessages.alreadyRejected(),
     });
   });
 });

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
+import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { RequestNews } from '../../../../src/ui/approvals/requestNews.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { vmOnCluster } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, ownRequest, pictureWith, requestWith } from './deletionSupport.ts';
 
-describe('news of deletion requests', () => {
+const guest = vmOnCluster('prod', 105, 'db-01');
+
+describe('notifications for approval requests', () => {
   let isOn: boolean;
   let news: RequestNews;
   const look = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
@@ -16,46 +22,57 @@ describe('news of deletion requests', () => {
     news = new RequestNews({ isOn: () => isOn });
   });
 
-  it('says once that a request has come which waits for our decision, and leads to it', () => {
+  it('announce a new request once, with a button that opens it', () => {
     assert.deepEqual(look([]), []);
     const [notice, ...others] = look([requestWith()]);
     assert.equal(others.length, 0);
     assert.equal(
       notice?.text,
-      'mira asks to delete prod/vm 105 db-01: "decommissioned". It waits for your decision.',
+      [
+        destroyRequestMessages.requested({ requester: 'mira', guest }),
+        approvalViewMessages.quotedReason({ reason: 'decommissioned' }),
+        approvalViewMessages.needsYourApproval(),
+      ].join(' '),
     );
     assert.deepEqual(notice.buttons, [
-      { label: 'Review', command: 'proxbox.deletion.open', argument: 'request/api/42' },
+      { label: approvalViewMessages.review(), command: 'proxbox.deletion.open', argument: 'request/api/42' },
     ]);
     assert.deepEqual(look([requestWith()]), []);
   });
 
-  it('names the cluster as the tree does, so that a simulated one has its mark', () => {
+  it("use the cluster's display name", () => {
     const marked = (requests: readonly DeletionRequest[], me: Me) =>
       news.look([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
     marked([], meWith());
-    assert.match(marked([requestWith()], meWith()), /delete prod \(demo\)\/vm 105/);
+    const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
+    assert.match(
+      marked([requestWith()], meWith()),
+      messagePattern(destroyRequestMessages.requested, { guest: demoGuest }),
+    );
     marked([ownRequest()], asMira);
     assert.match(
       marked([ownRequest({ state: 'approved', authorizer: 'tom' })], asMira),
-      /prod \(demo\)\/vm 105/,
+      messagePattern(approvalViewMessages.yourRequestApproved, { guest: demoGuest }),
     );
   });
 
-  it('merges several that come at once', () => {
+  it('merge requests that arrive together', () => {
     look([]);
     const notices = look([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);
     assert.equal(notices.length, 1);
-    assert.match(notices[0]?.text ?? '', /So do 2 other requests\.$/);
+    assert.match(
+      notices[0]?.text ?? '',
+      messagePattern(approvalViewMessages.othersNeedYourApproval, { count: 2 }),
+    );
   });
 
-  it('says nothing of what was there at the first look, or is seen as somebody else', () => {
+  it('are not shown for the first poll or after the identity changes', () => {
     assert.deepEqual(look([requestWith()]), []);
     look([], asMira);
     assert.deepEqual(look([requestWith({ id: 43 })], meWith()), []);
   });
 
-  it('tells the asker who decided, and what', () => {
+  it('inform the requester of the decision and who made it', () => {
     const decided = (fields: Record<string, unknown>) => {
       look([ownRequest()], asMira);
       return look([ownRequest(fields)], asMira).map(({ text }) => text);
@@ -63,22 +80,22 @@ describe('news of deletion requests', () => {
     const by = (actor: string | null, to_state: string) => [{ at: 1, actor, to_state, note: null }];
     assert.deepEqual(
       decided({ state: 'rejected', reject_reason: 'still billed', history: by('tom', 'rejected') }),
-      ['tom rejected your request 42 (prod/vm 105 db-01): "still billed".'],
+      [approvalViewMessages.yourRequestRejected({ user: 'tom', id: 42, guest, reason: 'still billed' })],
     );
     assert.deepEqual(decided({ state: 'approved', authorizer: 'tom', history: by('tom', 'approved') }), [
-      'tom approved your request 42 (prod/vm 105 db-01). Nothing is destroyed before somebody executes it.',
+      `${approvalViewMessages.yourRequestApproved({ user: 'tom', id: 42, guest })} ${destroyRequestMessages.pendingExecution()}`,
     ]);
     assert.deepEqual(decided({ state: 'rejected', reject_reason: 'TTL', history: by(null, 'rejected') }), [
-      'Your request 42 (prod/vm 105 db-01) was not decided or not executed in time, so it is rejected.',
+      approvalViewMessages.yourRequestExpired({ id: 42, guest }),
     ]);
     assert.deepEqual(
       decided({ state: 'rejected', reject_reason: 'my mistake', history: by('mira', 'rejected') }),
       [],
-      'who decided knows it',
+      'users are not notified of their own decisions',
     );
   });
 
-  it('forms no links from names, and is silent where its kind is off', () => {
+  it('contain no links from names, and can be turned off', () => {
     look([]);
     const [notice] = look([requestWith({ name: '[free](command:x)' })]);
     assert.doesNotMatch(notice?.text ?? '', /\]\(/);

@@ -2,16 +2,21 @@ import assert from 'node:assert/strict';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { aboutRun, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { pictureWith, requestWith } from './deletionSupport.ts';
 import { buildRun, FakePort } from './support.ts';
 
-/** How the page of a run that asked for a deletion reads, by the request as it is later. */
-describe('the page of a run that asked for something', () => {
+describe('the page of a run that created an approval request', () => {
   const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
   const place = { connectionId: 'api', runUuid: 'run-1' };
   let clock: FakeClock;
@@ -72,40 +77,64 @@ describe('the page of a run that asked for something', () => {
   };
   const text = () => pageText(page.build(clock.now()));
 
-  it('claims nothing about the guest while its request is not read', () => {
+  it('makes no claim about the guest until the request is loaded', () => {
     ended({ deletion_request_id: 42, message: 'Deletion request 42 was filed; a second person decides.' });
-    assert.match(text(), /asked for/);
-    assert.doesNotMatch(text(), /nothing was destroyed|still exists|awaiting/i);
+    assert.match(text(), messagePattern(runStateMessages.approvalRequested));
+    for (const claim of [
+      destroyRequestMessages.notExecuted,
+      destroyRequestMessages.pendingExecution,
+      requestStateMessages.awaitingApproval,
+    ])
+      assert.doesNotMatch(text(), messagePattern(claim));
   });
 
-  it('says of a destroy and of a rollback what became of them after the run', async () => {
+  it('shows the current state of a deletion or rollback request', async () => {
     ended({ deletion_request_id: 42 });
     const error = 'Proxmox: the disks are gone and the entry is left.';
     for (const [fields, expected] of [
-      [{ state: 'pending' }, /needs your decision/],
-      [{ state: 'approved', authorizer: 'tom' }, /approved by tom/],
-      [{ state: 'rejected', reject_reason: 'still billed' }, /rejected: still billed/],
-      [{ state: 'executing' }, /destroying/],
-      [{ state: 'succeeded', outcome: 'done' }, /destroyed/],
-      [{ state: 'failed', outcome: 'partly_done', error }, /partly destroyed[\s\S]*the entry is left/],
-      [{ state: 'succeeded', outcome: 'done', action: 'rollback' }, /rolled back/],
-      [{ state: 'approved', authorizer: 'tom', error, action: 'rollback' }, /approved by tom, held up/],
+      [{ state: 'pending' }, messagePattern(requestStateMessages.needsYourApproval)],
+      [
+        { state: 'approved', authorizer: 'tom' },
+        messagePattern(requestStateMessages.approved, { approver: 'tom' }),
+      ],
+      [
+        { state: 'rejected', reject_reason: 'still billed' },
+        messagePattern(requestStateMessages.rejected, { reason: 'still billed' }),
+      ],
+      [{ state: 'executing' }, messagePattern(destroyRequestMessages.executing)],
+      [{ state: 'succeeded', outcome: 'done' }, messagePattern(destroyRequestMessages.succeeded)],
+      [
+        { state: 'failed', outcome: 'partly_done', error },
+        new RegExp(`${messagePattern(destroyRequestMessages.partial).source}.*the entry is left`, 's'),
+      ],
+      [
+        { state: 'succeeded', outcome: 'done', action: 'rollback' },
+        messagePattern(rollbackRequestMessages.succeeded),
+      ],
+      [
+        { state: 'approved', authorizer: 'tom', error, action: 'rollback' },
+        messagePattern(requestStateMessages.approvedButBlocked, { approver: 'tom' }),
+      ],
     ] as const) {
       await know(fields);
       assert.match(text(), expected);
-      assert.doesNotMatch(text(), /nothing was destroyed|awaiting/i);
+      for (const outdated of [destroyRequestMessages.notExecuted, runStateMessages.approvalRequested])
+        assert.doesNotMatch(text(), messagePattern(outdated));
     }
   });
 
-  it('shows a request as a memory while its server cannot be read, and opens the log of its task', async () => {
+  it('shows the last known state while the server is unavailable, and opens the task log', async () => {
     ended({ deletion_request_id: 42 });
     await know({ state: 'executing', upid }, 'prod-api: no answer.');
-    assert.match(text(), /was destroying/);
+    assert.match(
+      text(),
+      messagePattern(stateMessages.lastKnown, { state: destroyRequestMessages.executing() }),
+    );
     await page.handle({ kind: 'input', name: 'openTaskLog', value: '0' });
     assert.deepEqual(ran, [['proxbox.intent.openTaskLog', { connectionId: 'api', cluster: 'prod', upid }]]);
   });
 
-  it('has requests read more often only while it is seen and has asked for something', () => {
+  it('polls requests faster only while it is visible and has any', () => {
     assert.equal(watching, 0);
     ended({ deletion_request_id: 42 });
     assert.equal(watching, 1);

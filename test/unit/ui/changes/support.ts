@@ -33,10 +33,10 @@ guests:
     reason: decommissioned
 `;
 
-/** Lines of the three guests' VMIDs. */
+/** The line numbers of the three guests' VMIDs. */
 export const vmidLines = [6, 11, 16];
 
-/** A verdict as a server sends it. */
+/** Builds a verdict in the server's wire format. */
 export function wireVerdict(
   index: number,
   op: IntentOp,
@@ -62,7 +62,7 @@ export function wireVerdict(
   };
 }
 
-/** A plan of the document's three guests that may be applied. */
+/** Builds an applicable plan for the document's three guests. */
 export function buildPlan(over: object = {}): PlanReply {
   return planReplySchema.parse({
     permitted: true,
@@ -86,6 +86,7 @@ export function buildPlan(over: object = {}): PlanReply {
   });
 }
 
+/** Builds a run of that plan whose items have the given statuses. */
 export function buildRun(statuses: readonly string[], over: object = {}): IntentRun {
   const plan = buildPlan();
   return runSchema.parse({
@@ -106,7 +107,7 @@ export function buildRun(statuses: readonly string[], over: object = {}): Intent
   });
 }
 
-/** A server in memory that answers as reported, and keeps what it was asked. */
+/** An in-memory server that returns the configured replies and records its requests. */
 export class FakePort implements IntentPort {
   planReply: PlanReply | Error = buildPlan();
   applyReply: IntentRun | Error = buildRun(['queued', 'queued', 'queued']);
@@ -146,7 +147,7 @@ function orThrow<T>(reply: T | Error): T {
   return reply;
 }
 
-/** A session over one connected cluster `prod` with guests 101 and 105. */
+/** Opens a session for the document, with one connected cluster `prod` that has guests 101 and 105. */
 export function openSession() {
   const clock = new FakeClock(builtAtMs);
   const model = new FleetModel(clock);

@@ -3,7 +3,13 @@ import { deletionRequestSchema } from '../../../../src/contract/intent/deletionR
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
 import { taskAt } from '../../../../src/domain/model/taskAddress.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { knownTasks, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
+import { taskLogTextMessages } from '../../../../src/ui/changes/taskLogTextMessages.ts';
+import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const upid = (start: string, type = 'qmclone', id = '9000'): string =>
   `UPID:pve1:0001A2B3:0012C4D5:${start}:${type}:${id}:ops@pve!console:`;
@@ -34,36 +40,61 @@ const log = (fields: object) =>
   });
 
 describe('the log of a task', () => {
-  it('is a text with how the task stands first', () => {
+  it("starts with a header and the task's status", () => {
+    const header = taskLogTextMessages.headerWithTime({
+      upid: upid('69200000'),
+      cluster: 'lab (demo)',
+      connection: 'prod-api',
+      time: '12:30:05',
+    });
     assert.equal(
       taskLogText(log({}), 'prod-api', 'lab (demo)'),
-      `# Task ${upid('69200000')} of lab (demo), through prod-api, read 12:30:05 UTC.\n# It has ended: OK.\n\ncreate full clone of drive scsi0\nTASK OK\n`,
+      `# ${header}\n# ${taskLogTextMessages.finished({ status: 'OK' })}\n\ncreate full clone of drive scsi0\nTASK OK\n`,
     );
   });
 
-  it('claims no end that was not reported', () => {
+  it('does not show a task as finished unless that was reported', () => {
     for (const state of ['running', 'odd', undefined])
-      assert.doesNotMatch(
-        taskLogText(log({ state, exit_status: null }), 'x', 'lab'),
-        /It has ended/,
-        String(state),
-      );
-    assert.match(taskLogText(log({ exit_status: null }), 'x', 'lab'), /ended without a status/);
-    assert.match(taskLogText({ ...log({}), state: 'unknown' }, 'x', 'lab'), /not reported/);
+      for (const finished of [
+        messagePattern(taskLogTextMessages.finished),
+        messagePattern(taskLogTextMessages.finishedWithoutStatus),
+      ])
+        assert.doesNotMatch(
+          taskLogText(log({ state, exit_status: null }), 'x', 'lab'),
+          finished,
+          String(state),
+        );
+    assert.match(
+      taskLogText(log({ exit_status: null }), 'x', 'lab'),
+      messagePattern(taskLogTextMessages.finishedWithoutStatus),
+    );
+    assert.match(
+      taskLogText({ ...log({}), state: 'unknown' }, 'x', 'lab'),
+      messagePattern(taskLogTextMessages.stateNotReported),
+    );
   });
 
   it('says which lines are missing', () => {
-    assert.match(taskLogText(log({ left_out: 'beginning' }), 'x', 'lab'), /beginning is left out/);
-    assert.match(taskLogText(log({ left_out: 'end' }), 'x', 'lab'), /more than could be read/);
-    assert.match(taskLogText(log({ left_out: 7 }), 'x', 'lab'), /Whether lines are missing/);
-    assert.match(taskLogText(log({ lines: [] }), 'x', 'lab'), /No output so far/);
+    assert.match(
+      taskLogText(log({ left_out: 'beginning' }), 'x', 'lab'),
+      messagePattern(taskLogTextMessages.startOmitted),
+    );
+    assert.match(
+      taskLogText(log({ left_out: 'end' }), 'x', 'lab'),
+      messagePattern(taskLogTextMessages.endOmitted),
+    );
+    assert.match(
+      taskLogText(log({ left_out: 7 }), 'x', 'lab'),
+      messagePattern(taskLogTextMessages.mayBeIncomplete),
+    );
+    assert.match(taskLogText(log({ lines: [] }), 'x', 'lab'), messagePattern(taskLogTextMessages.noOutput));
   });
 
-  it('keeps control characters of a task out of the text', () => {
+  it('contains no control characters', () => {
     assert.ok(!taskLogText(log({ lines: ['a\u001b[31mb\u202ec'] }), 'x', 'lab').includes('\u001b'));
   });
 
-  it('is found by its cluster, whatever the key of that is', () => {
+  it('is addressed by its cluster, whatever characters the key contains', () => {
     assert.deepEqual(taskAt('cluster:main.site/a.b', 'UPID:x'), {
       connectionId: 'main',
       cluster: 'site/a.b',
@@ -72,7 +103,7 @@ describe('the log of a task', () => {
     assert.equal(taskAt('guest:main.lab/105', 'UPID:x'), null);
   });
 
-  it('is found for a run: the task under way, else the newest', () => {
+  it("is chosen from a run's running task, or else its latest", () => {
     const [first, second] = [upid('69200000'), upid('69200010')];
     assert.equal(taskOfRun('c', run(['running', first], ['queued', null]))?.upid, first);
     assert.equal(taskOfRun('c', run(['succeeded', first], ['failed', second]))?.upid, second);
@@ -80,17 +111,23 @@ describe('the log of a task', () => {
     assert.equal(taskOfRun('c', null), null);
   });
 
-  it('is offered newest first', () => {
+  it('is listed newest first in the picker', () => {
     const runs = [run(['succeeded', upid('69200000')], ['succeeded', upid('69200010')])];
     assert.deepEqual(
       knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
         ({ label }) => label,
       ),
-      ['create vm 141 on lab (demo)', 'create vm 140 on lab (demo)'],
+      [141, 140].map((vmid) =>
+        taskLogTextMessages.pickerLabel({
+          operation: runStateMessages.create(),
+          guest: vmLabel(vmid),
+          cluster: 'lab (demo)',
+        }),
+      ),
     );
   });
 
-  it('is offered by what was done', () => {
+  it("is labeled with its request's action", () => {
     const asked = { cluster: 'lab', vmid: 105, kind: 'qemu', upid: upid('69200000') };
     const requests = ['rollback', 'destroy'].map((action, id) =>
       deletionRequestSchema.parse({ ...asked, id, action }),
@@ -99,16 +136,21 @@ describe('the log of a task', () => {
       knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
         ({ label }) => label,
       ),
-      ['roll back lab (demo)/vm 105', 'destroy lab (demo)/vm 105'],
+      [rollbackRequestMessages, destroyRequestMessages].map(({ command }) =>
+        command({ guest: vmOnCluster('lab (demo)', 105) }),
+      ),
     );
   });
 
-  it('has a title that is no path', () => {
-    assert.equal(taskTitle(upid('69200000')), 'qmclone 9000 on pve1');
+  it('has a title without slashes', () => {
+    assert.equal(
+      taskTitle(upid('69200000')),
+      taskLogTextMessages.title({ task: 'qmclone 9000', node: 'pve1' }),
+    );
     assert.ok(!taskTitle('UPID:a/b:0:0:0:x/y:z/w:u:').includes('/'));
   });
 
-  it('is named by the id of a task and by nothing else', () => {
+  it('accepts only a valid UPID', () => {
     for (const good of [
       upid('69200000'),
       upid('6A', 'vzdump', ''),

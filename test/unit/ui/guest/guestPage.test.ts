@@ -3,10 +3,24 @@ import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
+import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
+import { explanationMessages } from '../../../../src/ha/prediction/explanationMessages.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
 import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
+import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
+import { guestTaskMessages } from '../../../../src/ui/guest/guestTaskMessages.ts';
 import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
+import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { placementViewMessages } from '../../../../src/ui/prediction/placementViewMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildCluster,
   buildDetail,
@@ -20,6 +34,7 @@ import {
   buildRule,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { only, openModel } from '../support.ts';
 
 const read = (over: Partial<GuestDetail> = {}): GuestReading => ({
@@ -37,34 +52,51 @@ function page(
   return new GuestView(model, `guest:demo.prod/${vmid}`).build(reading, 'hour', atMs);
 }
 
+/** The value of a fact on the HA card. */
 const fact = (model: GuestPageModel, label: string): string | undefined =>
   model.ha.facts.find((candidate) => candidate.label === label)?.value;
+const notReported = commonMessages.notReported();
+const activeRule = `db-apart (${placementStateMessages.active()})`;
+const subtitle = guestPageMessages.subtitle({ kind: commonMessages.kindVm(), location: 'prod/pve1' });
 
 describe('guest page', () => {
-  it('speaks of a lost node as lost, and of figures from it as past', () => {
+  it('marks the metrics of a guest on an offline node as last known', () => {
     const lost = page(102, {
       ...buildFleet(),
       nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs), buildNode('pve3')],
     });
-    assert.match(lost.ha.sentence, /pve2 is lost: HA restarts it on pve\d/);
+    assert.match(
+      lost.ha.sentence,
+      messagePattern(placementViewMessages.nodeOfflineRestart, { node: 'pve2', target: /pve\d/ }),
+    );
     const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
-    assert.match(value('CPU') ?? '', /^\d+ % of \d+ cores? when last seen$/);
-    assert.match(value('Memory') ?? '', / when last seen$/);
+    const usage = messagePattern(commonMessages.usedOfTotal, {
+      used: /\d+%/,
+      total: messagePattern(guestPageMessages.cores, { count: /\d+/ }),
+    });
+    assert.match(
+      value(commonMessages.cpu()) ?? '',
+      messagePattern(guestPageMessages.lastKnownUsage, { usage }),
+    );
+    assert.match(value(commonMessages.memory()) ?? '', messagePattern(guestPageMessages.lastKnownUsage));
   });
 
-  it('does not say "if it dies" of the lost node of a guest without HA, nor give a share of nothing', () => {
+  it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
     const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
     const lost = page(103, {
       ...buildFleet(),
       nodes: [buildLostNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
       guests: [buildGuest(103, { haManaged: 'notManaged', ...unread })],
     });
-    assert.match(lost.ha.sentence, /pve1 is lost, and nothing starts it on another node/);
+    assert.match(lost.ha.sentence, messagePattern(guestPageMessages.unmanagedNodeOffline, { node: 'pve1' }));
     const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
-    assert.deepEqual([value('CPU'), value('Memory')], ['not reported', '4 GiB, use not reported']);
+    assert.deepEqual(
+      [value(commonMessages.cpu()), value(commonMessages.memory())],
+      [notReported, guestPageMessages.usageNotReported({ total: '4 GiB' })],
+    );
   });
 
-  it('believes the live list over an older detail, and no detail of another guest', () => {
+  it('prefers the guest list to older details, and ignores the details of another guest', () => {
     const left = page(101, {
       ...buildFleet(),
       resources: [],
@@ -82,16 +114,16 @@ describe('guest page', () => {
     assert.equal(fallback.ha.managed, 'yes');
   });
 
-  it('knows its address and title', () => {
+  it('derives its address and title from the ID', () => {
     const { model } = openModel({ demo: buildFleet() });
     const view = new GuestView(model, 'guest:demo.prod/101');
     assert.deepEqual(view.address, { connectionId: 'demo', cluster: 'prod', vmid: 101 });
     assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', '101 guest-101']);
-    assert.equal(new GuestView(model, 'guest:demo.prod/999').title, 'Guest 999');
+    assert.equal(new GuestView(model, 'guest:demo.prod/999').title, changeTextMessages.guest({ vmid: 999 }));
     assert.equal(new GuestView(model, 'nonsense').address, null);
   });
 
-  it('explains where a guest is when asked, and anew only when something that decides has changed', async () => {
+  it('explains the placement on request, and recomputes it only after a relevant change', async () => {
     const bench = openModel({ demo: buildFleet() });
     const changes: ModelChange[] = [];
     bench.model.onDidChange((change) => changes.push(change));
@@ -103,18 +135,21 @@ describe('guest page', () => {
     assert.equal(placement(false), 'folded');
     const part = placement();
     assert.ok(part !== null && part !== 'folded');
-    assert.match(part.answer, /^vm:101 is on pve1 because /);
-    assert.equal(part.movement.label, 'stays');
+    assert.match(
+      part.answer,
+      messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:101', node: 'pve1' }),
+    );
+    assert.equal(part.movement.code, placementViewMessages.stays.code);
     assert.deepEqual(
-      part.rules.map(({ name, state }) => [name, state.label]),
-      [['rule db-apart', 'decides']],
+      part.rules.map(({ name, state }) => [name, state.code]),
+      [[placementViewMessages.ruleName({ name: 'db-apart' }), placementViewMessages.ruleDecides.code]],
     );
     assert.deepEqual(
       part.nodes.map(({ node, state }) => [node, state.label]),
       [
-        ['pve1', 'possible · here now'],
-        ['pve2', 'excluded'],
-        ['pve3', 'possible'],
+        ['pve1', placementViewMessages.onCurrentNode({ eligibility: placementViewMessages.eligible() })],
+        ['pve2', placementViewMessages.excluded()],
+        ['pve3', placementViewMessages.eligible()],
       ],
     );
 
@@ -129,154 +164,194 @@ describe('guest page', () => {
     assert.ok(changes.splice(0).some((change) => view.isTouchedBy(change)));
     const later = placement();
     assert.ok(later !== null && later !== 'folded' && later !== part);
-    assert.equal(later.nodes[2]?.why, 'It is in maintenance.');
+    assert.equal(later.nodes[2]?.why, explanationMessages.nodeInMaintenance());
   });
 
-  it('explains no place of a guest that HA does not manage', () => {
+  it('has no placement explanation for a guest that HA does not manage', () => {
     assert.equal(page(103).ha.placement, null);
     assert.equal(page(999).ha.placement, null);
   });
 
   it('shows how HA manages a guest', () => {
     const model = page(101);
-    assert.equal(model.subtitle, 'VM on prod/pve1');
+    assert.equal(model.subtitle, subtitle);
     assert.equal(model.ha.managed, 'yes');
     assert.equal(
       model.ha.sentence,
-      'This guest is HA-managed by prod. If pve1 dies, HA restarts it on pve3.',
+      `${guestPageMessages.managedBy({ cluster: 'prod' })} ${placementViewMessages.ifNodeFailsRestart({ node: 'pve1', target: 'pve3' })}`,
     );
     assert.deepEqual(
-      ['State', 'CRM state', 'Request state', 'Node', 'Rules', 'Max restart', 'Max relocate', 'Failback'].map(
-        (label) => fact(model, label),
-      ),
-      ['started', 'started', 'started', 'pve1', 'db-apart (in force)', '1', '1', 'yes'],
+      [
+        commonMessages.state,
+        guestPageMessages.crmState,
+        guestPageMessages.requestState,
+        commonMessages.node,
+        guestPageMessages.rules,
+        guestPageMessages.maxRestart,
+        guestPageMessages.maxRelocate,
+        guestPageMessages.failback,
+      ].map((label) => fact(model, label())),
+      [
+        haResourceStateMessages.started(),
+        haResourceStateMessages.started(),
+        'started',
+        'pve1',
+        activeRule,
+        '1',
+        '1',
+        commonMessages.yes(),
+      ],
     );
   });
 
-  it('shows zero as zero and an absent counter as not reported', () => {
+  it('distinguishes zero from a missing value', () => {
     const resource = buildResource(101, { maxRestart: 0, maxRelocate: null, failback: null, crmState: null });
     const model = page(101, { ...buildFleet(), resources: [resource] });
     assert.deepEqual(
-      ['Max restart', 'Max relocate', 'Failback', 'CRM state'].map((label) => fact(model, label)),
-      ['0', 'not reported', 'not reported', 'not reported'],
+      [
+        guestPageMessages.maxRestart,
+        guestPageMessages.maxRelocate,
+        guestPageMessages.failback,
+        guestPageMessages.crmState,
+      ].map((label) => fact(model, label())),
+      ['0', notReported, notReported, stateMessages.notReported()],
     );
   });
 
-  it('shows the group where groups limit, and both while they move', () => {
+  it('shows the HA group, and also the rules during the migration to rules', () => {
     const of = (placementModel: 'groups' | 'both', group: string | null) =>
       page(101, { ...buildFleet('prod', { placementModel }), resources: [buildResource(101, { group })] });
-    assert.deepEqual(
-      [fact(of('groups', 'db'), 'Group'), fact(of('groups', 'db'), 'Rules')],
-      ['db', undefined],
-    );
-    assert.equal(fact(of('groups', null), 'Group'), 'none');
-    assert.deepEqual(
-      [fact(of('both', 'db'), 'Group'), fact(of('both', 'db'), 'Rules')],
-      ['db', 'db-apart (in force)'],
-    );
+    const groupAndRules = (model: GuestPageModel) => [
+      fact(model, guestPageMessages.group()),
+      fact(model, guestPageMessages.rules()),
+    ];
+    assert.deepEqual(groupAndRules(of('groups', 'db')), ['db', undefined]);
+    assert.deepEqual(groupAndRules(of('groups', null)), [commonMessages.none(), undefined]);
+    assert.deepEqual(groupAndRules(of('both', 'db')), ['db', activeRule]);
   });
 
-  it('promises no restart that its rules do not allow, and none that is not known', () => {
+  it('predicts no restart if the rules prevent it or the outcome is unknown', () => {
     const sentence = (records: Partial<FleetRecords>): string =>
       page(101, { ...buildFleet(), ...records }).ha.sentence;
     const group = buildGroup('dongle', { restricted: true, nodes: [{ name: 'pve1', priority: null }] });
     assert.match(
       sentence({ groups: [group], resources: [buildResource(101, { node: 'pve1', group: 'dongle' })] }),
-      /If pve1 dies, HA finds no node for it\. Group dongle allows only pve1\./,
+      new RegExp(
+        `${messagePattern(placementViewMessages.ifNodeFailsStuck, { node: 'pve1' }).source} ${messagePattern(predictionMessages.groupAllowsOnly, { group: 'dongle', nodes: 'pve1' }).source}`,
+      ),
     );
     assert.match(
       sentence({ nodes: ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name, { votes: null })) }),
-      /is not known/,
+      messagePattern(placementViewMessages.ifNodeFailsUnknown, { node: 'pve1' }),
     );
   });
 
-  it('does not promise a restart that HA was told not to do', () => {
+  it('predicts no restart if the requested state rules it out', () => {
     const of = (requestState: string) =>
       page(101, { ...buildFleet(), resources: [buildResource(101, { requestState, state: requestState })] })
         .ha.sentence;
-    assert.match(of('disabled'), /stays where it is/);
-    assert.match(of('ignored'), /neither watched nor recovered/);
-    assert.match(of('stopped'), /moved but not started/);
+    assert.match(of('disabled'), messagePattern(guestPageMessages.requestedDisabled));
+    assert.match(of('ignored'), messagePattern(guestPageMessages.requestedIgnored));
+    assert.match(of('stopped'), messagePattern(guestPageMessages.requestedStopped));
   });
 
-  it('says that a guest is not HA-managed, and leads back to the cluster', () => {
+  it('says that a guest is not managed by HA, and links to the cluster', () => {
     const model = page(103);
     assert.equal(model.ha.managed, 'no');
-    assert.equal(
-      model.ha.sentence,
-      'This guest is not HA-managed: if pve1 dies, it stays stopped until somebody starts it.',
-    );
+    assert.equal(model.ha.sentence, guestPageMessages.unmanaged({ node: 'pve1' }));
     assert.deepEqual(model.ha.clusterPage, { kind: 'open', id: 'cluster:demo.prod' });
     assert.deepEqual(model.ha.facts, []);
   });
 
-  it('asks nothing about a guest that the token may not see, and calls none of it empty', () => {
+  it('explains the missing privilege instead of showing empty sections for a hidden guest', () => {
     const right = { part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const;
     const hidden = page(
       999,
       { ...buildFleet(), clusters: [buildCluster('prod', { missingRights: [right] })] },
       read({ vmid: 999, guest: null, resource: null, config: null, status: null }),
     );
-    const why = 'Not reported. The token may not see guests (VM.Audit on /vms).';
+    const reason = missingDataMessages.partHidden({
+      part: missingDataMessages.guestsPart(),
+      privilege: 'VM.Audit',
+      path: '/vms',
+    });
+    const why = guestPageMessages.sectionNotReported({ reason });
     assert.deepEqual([hidden.load.notice, hidden.tasks.notice, hidden.config.notice], [why, why, why]);
-    assert.match(hidden.ha.sentence, /is not known: not reported\. The token may not see guests/);
+    assert.ok(hidden.ha.sentence.startsWith(`${guestPageMessages.managementUnknownExplanation()} ${why}`));
   });
 
-  it('never takes "not reported" or old data for "not managed"', () => {
+  it('never treats missing or stale data as not managed', () => {
     const unreported = page(104, { ...buildFleet(), guests: [buildGuest(104, { haManaged: 'unknown' })] });
     assert.equal(unreported.ha.managed, 'unknown');
     assert.equal(
       unreported.ha.sentence,
-      'Whether this guest is HA-managed is not known: this server does not report it. It may or may not be restarted if its node dies.',
+      [
+        guestPageMessages.managementUnknownExplanation(),
+        guestPageMessages.managementNotReported(),
+        guestPageMessages.recoveryUnknown(),
+      ].join(' '),
     );
     const old = page(103, buildFleet(), read(), builtAtMs + 120_000);
     assert.equal(old.ha.managed, 'unknown');
-    assert.match(old.ha.sentence, /the cluster does not answer\. When last read at \d\d:\d\d, it was not\./);
+    assert.match(old.ha.sentence, messagePattern(guestPageMessages.clusterUnreachable));
+    assert.match(old.ha.sentence, messagePattern(guestPageMessages.wasUnmanaged, { time: /\d\d:\d\d/ }));
     const missing = page(999, buildFleet(), { state: 'failed', error: buildError(), detail: null });
     assert.equal(missing.ha.managed, 'unknown');
-    assert.match(missing.ha.sentence, /no answer in time/);
+    assert.match(missing.ha.sentence, messagePattern(connectionErrorMessages.timeout));
     for (const { sentence } of [unreported.ha, old.ha, missing.ha])
-      assert.doesNotMatch(sentence, /This guest is not HA-managed/);
+      assert.doesNotMatch(sentence, messagePattern(guestPageMessages.unmanaged));
   });
 
-  it('keeps a managed guest managed when its rows are memories, and says so', () => {
+  it('shows the last known HA state when the data is stale', () => {
     const model = page(101, buildFleet('prod', { quorum: { state: 'notQuorate', margin: -1 } }));
     assert.equal(model.ha.managed, 'yes');
-    assert.match(model.ha.sentence, /^When last read, this guest was HA-managed/);
-    assert.equal(fact(model, 'State'), 'was started');
+    assert.match(model.ha.sentence, messagePattern(guestPageMessages.wasManagedBy, { cluster: 'prod' }));
+    assert.equal(
+      fact(model, commonMessages.state()),
+      stateMessages.lastKnown({ state: haResourceStateMessages.started() }),
+    );
     assert.equal(model.guest.state.tone, 'unknown');
   });
 
-  it('says that rows are missing where only the guest list tells that HA manages it', () => {
+  it('reports a missing HA status if only the guest list marks the guest as managed', () => {
     const model = page(101, { ...buildFleet(), resources: [] }, read({ resource: null }));
     assert.equal(model.ha.managed, 'yes');
-    assert.match(model.ha.sentence, /HA rows could not be read/);
-    assert.equal(fact(model, 'State'), 'not reported');
+    assert.match(model.ha.sentence, messagePattern(guestPageMessages.haStatusUnavailable));
+    assert.equal(fact(model, commonMessages.state()), notReported);
   });
 
-  it('tells that what is wanted differs', () => {
+  it('notes when the actual state differs from the requested one', () => {
     const model = page(101, { ...buildFleet(), resources: [buildResource(101, { state: 'error' })] });
-    assert.equal(fact(model, 'Request state'), 'started · differs');
+    assert.equal(
+      fact(model, guestPageMessages.requestState()),
+      haTableMessages.requestStateDiffers({ state: 'started' }),
+    );
   });
 
-  it('follows a guest that moves, and keeps saying so', () => {
+  it('keeps reporting a move in the subtitle', () => {
     const bench = openModel({ demo: buildFleet() });
     const view = new GuestView(bench.model, 'guest:demo.prod/101');
     view.build(read(), 'hour', builtAtMs);
     only(bench).change({ guests: [buildGuest(101, { node: 'pve2' })] });
-    const expected = /^VM on prod\/pve2 · moved pve1 to pve2 at \d\d:\d\d$/;
+    const expected = messagePattern(guestPageMessages.subtitleAfterMove, {
+      kind: commonMessages.kindVm(),
+      location: 'prod/pve2',
+      from: 'pve1',
+      to: 'pve2',
+      time: /\d\d:\d\d/,
+    });
     assert.match(view.build(read(), 'hour', builtAtMs + 1_000).subtitle, expected);
     assert.match(view.build(read(), 'hour', builtAtMs + 60_000).subtitle, expected);
   });
 
-  it('prefers the live fleet over an older detail', () => {
+  it('takes the name and node from the guest list rather than older details', () => {
     const model = page(
       101,
       buildFleet(),
       read({ guest: buildGuest(101, { name: 'old name', node: 'pve9' }) }),
     );
     assert.equal(model.header.title, '101 guest-101');
-    assert.equal(model.subtitle, 'VM on prod/pve1');
+    assert.equal(model.subtitle, subtitle);
   });
 
   it('sorts the configuration into sections', () => {
@@ -294,16 +369,16 @@ describe('guest page', () => {
     assert.deepEqual(
       sections.map(({ title, entries }) => `${title}: ${entries.map(({ key }) => key).join(' ')}`),
       [
-        'System: cores',
-        'Disks: scsi2 scsi10 unused0',
-        'Network: net0',
-        'Cloud-init: ipconfig0 nameserver',
-        'Other: args',
+        `${guestPageMessages.systemSection()}: cores`,
+        `${guestPageMessages.disksSection()}: scsi2 scsi10 unused0`,
+        `${guestPageMessages.network()}: net0`,
+        `${guestPageMessages.cloudInitSection()}: ipconfig0 nameserver`,
+        `${guestPageMessages.otherSection()}: args`,
       ],
     );
   });
 
-  it('tells what waits for the next start beside what is in force', () => {
+  it('shows pending changes next to the current configuration', () => {
     const pending = [
       { key: 'memory', now: '4096', next: '8192' },
       { key: 'scsi1', now: null, next: 'local-lvm:vm-101-disk-1,size=8G' },
@@ -312,12 +387,16 @@ describe('guest page', () => {
     const { config } = page(101, buildFleet(), read({ pending }));
     assert.deepEqual(
       config.pending.map(({ key, value }) => `${key}: ${value}`),
-      ['memory: 4096 → 8192', 'scsi1: not set → local-lvm:vm-101-disk-1,size=8G', 'tags: web → not set'],
+      [
+        'memory: 4096 → 8192',
+        `scsi1: ${changeTextMessages.notSet()} → local-lvm:vm-101-disk-1,size=8G`,
+        `tags: web → ${changeTextMessages.notSet()}`,
+      ],
     );
     assert.ok(config.sections.some(({ entries }) => entries.some(({ value }) => value === '4096')));
   });
 
-  it('says which part could not be read, and shows the others', () => {
+  it('reports the sections that failed to load and shows the others', () => {
     const error = buildError({ code: 'forbidden' });
     const model = page(
       101,
@@ -325,19 +404,30 @@ describe('guest page', () => {
       read({ config: null, configError: error, loadError: error, tasksError: error, statusError: error }),
     );
     for (const notice of [model.config.notice, model.load.notice, model.tasks.notice])
-      assert.match(notice ?? '', /not readable: the token may not read this part/);
+      assert.match(
+        notice ?? '',
+        messagePattern(guestPageMessages.sectionUnavailable, {
+          reason: connectionErrorMessages.tokenForbidden(),
+        }),
+      );
     assert.equal(model.ha.managed, 'yes');
   });
 
-  it('says that there is no load, or that another timeframe is being read', () => {
-    assert.equal(page(101).load.notice, 'No load was recorded for the last hour.');
+  it('distinguishes missing load data from data that is still loading', () => {
+    assert.equal(page(101).load.notice, guestPageMessages.noLoadData({ timeframe: 'hour' }));
     const { model } = openModel({ demo: buildFleet() });
     const view = new GuestView(model, 'guest:demo.prod/101');
-    assert.equal(view.build(read(), 'day', builtAtMs).load.notice, 'Reading the last day…');
-    assert.equal(view.build({ state: 'reading' }, 'hour', builtAtMs).load.notice, 'Reading load…');
+    assert.equal(
+      view.build(read(), 'day', builtAtMs).load.notice,
+      guestPageMessages.loadingTimeframe({ timeframe: 'day' }),
+    );
+    assert.equal(
+      view.build({ state: 'reading' }, 'hour', builtAtMs).load.notice,
+      guestPageMessages.loading(),
+    );
   });
 
-  it('words task results, and a request to HA as a request', () => {
+  it('maps task results to states, and shows an HA task as requested', () => {
     const of = (status: string | null, endS: number | null = 1, type = 'qmstart') => {
       const state = taskState({ type, status, startS: 0, endS });
       return `${state.label}: ${state.tone}`;
@@ -352,12 +442,12 @@ describe('guest page', () => {
         of(null),
       ],
       [
-        'done: calm',
-        'requested: calm',
-        'done with warnings: warn',
-        'failed: unable to start: fail',
-        'running: busy',
-        'outcome unknown: unknown',
+        `${runStateMessages.completed()}: calm`,
+        `${guestTaskMessages.requested()}: calm`,
+        `${runStateMessages.completedWithWarnings()}: warn`,
+        `${guestTaskMessages.failed({ error: 'unable to start' })}: fail`,
+        `${runStateMessages.running()}: busy`,
+        `${runStateMessages.outcomeUnknown()}: unknown`,
       ],
     );
   });
@@ -375,10 +465,13 @@ describe('guest page', () => {
       read({ snapshots: [snapshot('before-upgrade', 100), snapshot('nightly', 200)] }),
     ).snapshots;
     assert.deepEqual([rows.map(({ name }) => name), notice], [['nightly', 'before-upgrade'], null]);
-    assert.equal(page(101, buildFleet(), read({ snapshots: [] })).snapshots.notice, 'No snapshots.');
+    assert.equal(
+      page(101, buildFleet(), read({ snapshots: [] })).snapshots.notice,
+      guestPageMessages.noSnapshots(),
+    );
   });
 
-  it('lists tasks newest first with times on the console clock', () => {
+  it('lists tasks newest first with their durations', () => {
     const task = (upid: string, startS: number) => ({
       upid,
       node: 'pve1',
@@ -392,13 +485,13 @@ describe('guest page', () => {
     assert.deepEqual(
       rows.map(({ upid, what, durationMs }) => [upid, what, durationMs]),
       [
-        ['b', 'start', 4_000],
-        ['a', 'start', 4_000],
+        ['b', guestTaskMessages.start(), 4_000],
+        ['a', guestTaskMessages.start(), 4_000],
       ],
     );
   });
 
-  it('tells which changes can show on it', async () => {
+  it('detects which model changes affect it', async () => {
     const bench = openModel({ demo: { ...buildFleet(), rules: [buildRule('x', { resources: [] })] } });
     await bench.clock.advance(300);
     const view = new GuestView(bench.model, 'guest:demo.prod/101');
@@ -410,7 +503,7 @@ describe('guest page', () => {
     assert.deepEqual(touched, [true, true, false]);
   });
 
-  it('tells once why nothing can be read', () => {
+  it('shows only one banner for a failure', () => {
     const error = buildError();
     const { model } = openModel({
       demo: buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }),

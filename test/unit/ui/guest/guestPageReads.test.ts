@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { Emitter } from '../../../../src/base/event.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
+import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildDetail, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { only, openModel } from '../support.ts';
 
-describe('what the page of a guest reads', () => {
-  it('is read anew once the guest has stopped, not whenever a figure of it changes', async () => {
+describe('polling of the guest page', () => {
+  it('reloads when the guest stops, but not when only its metrics change', async () => {
     const bench = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
     const asked: string[] = [];
     only(bench).detail = async () => {
@@ -37,7 +40,7 @@ describe('what the page of a guest reads', () => {
     page?.dispose();
   });
 
-  it('is nothing once its connection is gone, and the page says that', async () => {
+  it('shows only a notice once its connection is removed', async () => {
     const { model, clock } = openModel({ demo: buildFleet() });
     const page = openGuestPage(
       'guest:removed.prod/101',
@@ -48,8 +51,9 @@ describe('what the page of a guest reads', () => {
     page.setVisible?.(true);
     await settle();
     const text = pageText(page.build(clock.now()));
-    assert.match(text, /The connection of this guest is switched off or was removed\./);
-    assert.doesNotMatch(text, /went wrong|Reading/);
+    assert.match(text, messagePattern(guestPageMessages.connectionRemoved));
+    for (const message of [connectionErrorMessages.internal, guestPageMessages.loading])
+      assert.doesNotMatch(text, messagePattern(message));
     page.dispose();
   });
 });

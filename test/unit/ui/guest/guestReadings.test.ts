@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { clockText } from '../../../../src/base/clockText.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
+import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { GuestReadings } from '../../../../src/ui/guest/guestReadings.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
 import { buildDetail, buildError, buildFleet, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 const point = (timeS: number) => ({ timeS, cpuRatio: 0.1, memoryBytes: 1, maxMemoryBytes: 2 });
@@ -33,12 +36,14 @@ function show(reading: GuestReading, timeframe: LoadTimeframe = 'hour') {
   return {
     counts: [config.sections.length > 0, tasks.rows.length, load.points.length],
     notices: [config.notice, tasks.notice, load.notice],
-    uptime: guest.facts.find(({ label }) => label === 'Uptime')?.value,
+    uptime: guest.facts.find(({ label }) => label === guestPageMessages.uptime())?.value,
   };
 }
 
-describe('the readings of a guest', () => {
-  it('keep each part that fails later, with the moment it was read', () => {
+const time = /\d\d:\d\d/;
+
+describe("the cache of a guest's details", () => {
+  it('keeps a part that later fails, with the time it was loaded', () => {
     const readings = new GuestReadings();
     const good = show(readings.read(whole, builtAtMs));
     assert.deepEqual(good.counts, [true, 1, 2]);
@@ -46,34 +51,31 @@ describe('the readings of a guest', () => {
     const failing = show(readings.read(buildDetail(broken), laterMs));
     assert.deepEqual(failing.counts, [true, 1, 2]);
     for (const notice of failing.notices)
-      assert.match(
-        notice ?? '',
-        /not readable: .*boom.* Showing what was read at \d\d:\d\d\.|Showing what was read at/,
-      );
-    assert.match(failing.uptime ?? '', /^1 h at \d\d:\d\d$/);
+      assert.match(notice ?? '', messagePattern(guestPageMessages.cachedAt, { time }));
+    assert.match(failing.uptime ?? '', messagePattern(guestPageMessages.uptimeAt, { uptime: '1h', time }));
   });
 
-  it('keep everything when no answer comes, and say from when it is', () => {
+  it('keeps all parts and their load times when the request fails', () => {
     const readings = new GuestReadings();
     readings.read(whole, builtAtMs);
     readings.read(buildDetail({ ...broken, config: whole.config, configError: null }), laterMs);
     const reading = readings.failed(error);
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
-    assert.match(show(reading).notices[0] ?? '', /^Configuration as read at /);
+    assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: clockText(laterMs) }));
     assert.ok(reading.state === 'failed');
     assert.deepEqual([reading.keptFromMs?.config, reading.keptFromMs?.tasks], [laterMs, builtAtMs]);
   });
 
-  it('take a part that is read again for the newest', () => {
+  it('replaces a cached part once it loads again', () => {
     const readings = new GuestReadings();
     readings.read(whole, builtAtMs);
     readings.read(buildDetail(broken), builtAtMs + 10_000);
     const reported = readings.read(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
     assert.deepEqual(show(reported).counts, [true, 0, 1]);
-    assert.deepEqual(show(reported).notices, [null, 'No recent tasks.', null]);
+    assert.deepEqual(show(reported).notices, [null, guestPageMessages.noTasks(), null]);
   });
 
-  it('keep no load of another timeframe, and nothing of another guest', () => {
+  it('does not reuse data from another timeframe or guest', () => {
     const readings = new GuestReadings();
     readings.read(whole, builtAtMs);
     const day = readings.read(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
@@ -83,7 +85,7 @@ describe('the readings of a guest', () => {
     assert.deepEqual(show(other.read(buildDetail(broken), laterMs)).counts, [false, 0, 0]);
   });
 
-  it('have nothing to keep before the first one', () => {
+  it('is empty before the first response', () => {
     const reading = new GuestReadings().failed(error);
     assert.ok(reading.state === 'failed');
     assert.deepEqual([reading.detail, reading.keptFromMs], [null, {}]);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { sideText } from '../../../../src/ui/guest/snapshotComparison.ts';
 
-describe('a configuration beside that of a snapshot', () => {
-  it('has its settings in one order, without what Proxmox notes about snapshots', () => {
+describe('a configuration in the snapshot diff', () => {
+  it('is sorted by key and omits snapshot metadata', () => {
     const kept = {
       net10: 'b',
       net2: 'a',
@@ -15,7 +15,7 @@ describe('a configuration beside that of a snapshot', () => {
     assert.equal(sideText({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }), sideText(kept));
   });
 
-  it('keeps the lines of a description, and shows characters that would hide something', () => {
+  it('keeps the lines of a description and replaces invisible control characters', () => {
     assert.equal(sideText({ description: 'one\ntwo\n' }), 'description: one\n  two\n');
     assert.equal(sideText({ name: 'web\u202e1' }), 'name: web\ufffd1\n');
   });

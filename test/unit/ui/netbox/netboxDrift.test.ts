@@ -3,13 +3,14 @@ import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import { noteNetBox } from '../../../../src/ui/netbox/netboxNotes.ts';
 import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
+import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 import { differenceOfAllKinds, objectUrl } from './pageBench.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
-describe('what differs in NetBox, among the problems', () => {
-  it('is one entry for each object, at its line of the document', () => {
+describe('the NetBox drift report', () => {
+  it('has one problem per object, at its line in the document', () => {
     const { text, problems } = driftDocument(
       'netbox.example.net',
       differenceOfAllKinds,
@@ -19,14 +20,14 @@ describe('what differs in NetBox, among the problems', () => {
       problems.map(({ line }) => text.split('\n')[line]?.trim()),
       [
         'vm:prod/105: memory 4096 → 8192',
-        'vm:prod/106: not in NetBox',
-        'old-web: entered by hand, perhaps the same',
-        '110 scratch: gone from Proxmox',
+        `vm:prod/106: ${netboxViewMessages.missingInNetBox()}`,
+        `old-web: ${netboxViewMessages.possibleMatch({ origin: 'entered by hand' })}`,
+        `110 scratch: ${netboxViewMessages.deletedInProxmox()}`,
       ],
     );
   });
 
-  it('is 200 entries at the most, while the document has all', () => {
+  it('has at most 200 problems, but lists every object', () => {
     const changes = Array.from({ length: 250 }, (_, index) =>
       changeOf({ subject: `vm:prod/${100 + index}` }),
     );
@@ -39,7 +40,7 @@ describe('what differs in NetBox, among the problems', () => {
   });
 });
 
-describe('what pages say of NetBox', () => {
+describe('the NetBox facts on a page', () => {
   const objectOf = (subject: string, name: string, role: string | null) => ({
     ...{ subject, name, role, netboxId: 9, url: objectUrl },
     ...{ status: 'Active', site: 'Berlin', tenant: 'Shop' },
@@ -74,19 +75,26 @@ describe('what pages say of NetBox', () => {
       ({ label, value, action }) => `${label}: ${value}${action === undefined ? '' : ' ↗'}`,
     );
 
-  it('is site, tenant, role and a link, for clusters, nodes and guests', () => {
-    const place = ['Site: Berlin', 'Tenant: Shop'];
-    assert.deepEqual(factsOf('cluster:api.prod'), [...place, 'In NetBox: Production ↗']);
-    assert.deepEqual(factsOf('node:api.prod/pve1'), [...place, 'Role: Hypervisor', 'In NetBox: pve1 ↗']);
+  it('show the site, tenant, role and a link for clusters, nodes and guests', () => {
+    const common = [`${netboxViewMessages.site()}: Berlin`, `${netboxViewMessages.tenant()}: Shop`];
+    const [role, inNetBox] = [netboxViewMessages.role(), netboxViewMessages.inNetBox()];
+    assert.deepEqual(factsOf('cluster:api.prod'), [...common, `${inNetBox}: Production ↗`]);
+    assert.deepEqual(factsOf('node:api.prod/pve1'), [
+      ...common,
+      `${role}: Hypervisor`,
+      `${inNetBox}: pve1 ↗`,
+    ]);
     assert.deepEqual(factsOf('guest:api.prod/105'), [
-      ...place,
-      'Role: Web server',
-      'In NetBox: web-1 · memory 4096 → 8192 ↗',
+      ...common,
+      `${role}: Web server`,
+      `${inNetBox}: web-1 · memory 4096 → 8192 ↗`,
     ]);
   });
 
-  it('has no link for what NetBox has not, and is nothing once the server keeps none', () => {
-    assert.deepEqual(factsOf('guest:api.prod/106'), ['In NetBox: not in NetBox']);
+  it('have no link for a missing object, and are empty without a NetBox', () => {
+    assert.deepEqual(factsOf('guest:api.prod/106'), [
+      `${netboxViewMessages.inNetBox()}: ${netboxViewMessages.missingInNetBox()}`,
+    ]);
     noteNetBox(model, []);
     assert.deepEqual(factsOf('guest:api.prod/105'), []);
   });

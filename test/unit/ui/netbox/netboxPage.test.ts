@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { differenceOfAllKinds, objectUrl, openBench, type PageBench } from './pageBench.ts';
 import { reportOf } from './support.ts';
 
-describe('the page of what NetBox has otherwise', () => {
+describe('the NetBox page', () => {
   let bench: PageBench;
   let difference: NetBoxReport;
 
@@ -17,20 +18,21 @@ describe('the page of what NetBox has otherwise', () => {
   const content = () => bench.page.build(bench.nowMs);
   const press = (name: string, value = '') => bench.page.handle({ kind: 'input', name, value });
 
-  it('names what is new, changed with both values, asked about, gone, and cannot be written', () => {
+  it('lists missing and changed objects, possible matches, orphans and failures', () => {
     const text = pageText(content());
-    assert.match(text, /prod: 4 to look at/);
+    assert.ok(text.includes(`prod: ${netboxViewMessages.differences({ count: 4 })}`));
     assert.match(text, /105 web-1 · memory 4096 → 8192/);
-    assert.match(text, /prod\/106 · not in NetBox/);
-    assert.match(text, /old-web · Is it prod\/107\?.*3 parts wait for that/);
+    assert.ok(text.includes(`prod/106 · ${netboxViewMessages.missingInNetBox()}`));
+    const question = netboxViewMessages.matchQuestion({ name: 'prod/107', origin: 'entered by hand' });
+    assert.ok(text.includes(`old-web · ${question} ${netboxViewMessages.partsWaiting({ count: 3 })}`));
     assert.match(text, /110 scratch · active/);
     assert.match(text, /disk db scsi0: size: too large/);
   });
 
-  it('writes all, or what was selected', async () => {
+  it('updates everything, or only the selection', async () => {
     await press('update');
     await press('choose', 'vm:prod/105');
-    assert.match(content().buttons[0]?.label ?? '', /Update 1 Selected/);
+    assert.equal(content().buttons[0]?.label, netboxViewMessages.updateSelected({ count: 1 }));
     await press('update');
     assert.deepEqual(bench.ran, [
       ['proxbox.netbox.update', { connectionId: 'api', subjects: [] }],
@@ -38,17 +40,17 @@ describe('the page of what NetBox has otherwise', () => {
     ]);
   });
 
-  it('opens only addresses that the server named as pages of its NetBox', async () => {
+  it('opens only URLs that the server reported', async () => {
     await press('open', 'https://elsewhere.example.net/');
     assert.deepEqual(bench.ran, []);
     await press('open', objectUrl);
     assert.deepEqual(bench.ran, [['vscode.open', objectUrl]]);
   });
 
-  it('can write nothing while nothing differs', async () => {
+  it('disables the update if there are no differences', async () => {
     difference = reportOf();
     await bench.desk.compare('api');
-    assert.equal(content().buttons[0]?.off, 'Nothing differs.');
-    assert.match(pageText(content()), /prod: as in Proxmox/);
+    assert.equal(content().buttons[0]?.off, netboxViewMessages.noDifferences());
+    assert.ok(pageText(content()).includes(`prod: ${netboxViewMessages.inSync()}`));
   });
 });

@@ -3,10 +3,11 @@ import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
+import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { reportOf, stateOf } from './support.ts';
 
-/** A server that keeps a NetBox, and what it was asked. */
+/** A server that syncs to NetBox and records its requests. */
 class FakeServer {
   readonly asked: string[] = [];
   state: NetBoxState | null = stateOf();
@@ -34,7 +35,7 @@ class FakeServer {
   }
 }
 
-describe('the desk that reads what NetBox has', () => {
+describe('NetBoxPoller', () => {
   let clock: FakeClock;
   let server: FakeServer;
   let desk: NetBoxPoller;
@@ -46,7 +47,7 @@ describe('the desk that reads what NetBox has', () => {
   });
   afterEach(() => desk.dispose());
 
-  it('compares only while somebody looks, and not again before ten minutes are over', async () => {
+  it('compares only while watched, and at most every ten minutes', async () => {
     await desk.refresh();
     await clock.advance(600_000);
     assert.equal(server.times('difference'), 0);
@@ -61,7 +62,7 @@ describe('the desk that reads what NetBox has', () => {
     watch.dispose();
   });
 
-  it('follows an update closely, and compares anew when it has ended', async () => {
+  it('polls every second during an update, and compares again afterward', async () => {
     const watch = desk.watch();
     await settle();
     await desk.update('api', {});
@@ -73,7 +74,7 @@ describe('the desk that reads what NetBox has', () => {
     watch.dispose();
   });
 
-  it('reads the objects anew after ten minutes and when somebody misses one, as cron writes unseen', async () => {
+  it('reloads the objects after ten minutes and on request', async () => {
     await desk.refresh();
     await clock.advance(590_000);
     assert.equal(server.times('objects'), 1);
@@ -84,11 +85,11 @@ describe('the desk that reads what NetBox has', () => {
   });
 
   const news: [string, NetBoxState][] = [
-    ['a job of the plugin has written', stateOf({ pluginWroteAtMs: 1 })],
-    ['the server keeps another NetBox', stateOf({ url: 'https://other.example.net' })],
+    ['a plugin job has written to NetBox', stateOf({ pluginWroteAtMs: 1 })],
+    ['the NetBox URL changes', stateOf({ url: 'https://other.example.net' })],
   ];
   for (const [when, state] of news)
-    it(`forgets the difference and reads the objects anew when ${when}`, async () => {
+    it(`discards the comparison and reloads the objects when ${when}`, async () => {
       await desk.refresh();
       await desk.compare('api');
       server.state = state;
@@ -96,7 +97,7 @@ describe('the desk that reads what NetBox has', () => {
       assert.deepEqual([desk.picture('api')?.difference, server.times('objects')], [null, 2]);
     });
 
-  it('keeps saying why a comparison failed while other readings work, and tries again after a minute', async () => {
+  it('keeps the error of a failed comparison, and retries after a minute', async () => {
     server.comparisonFailure = new ClientError(fleetError('timeout', 'no answer in time'));
     const watch = desk.watch();
     await clock.advance(50_000);
@@ -108,18 +109,18 @@ describe('the desk that reads what NetBox has', () => {
     watch.dispose();
   });
 
-  it('says of a server that fell silent that this is a memory, and forgets one that keeps no NetBox', async () => {
+  it('marks an unreachable server as stale, and drops one without a NetBox', async () => {
     await desk.refresh();
     server.isLive = false;
     await desk.refresh();
-    assert.match(desk.picture('api')?.failure ?? '', /cannot be read now/);
+    assert.equal(desk.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
     server.isLive = true;
     server.state = null;
     await desk.refresh();
     assert.deepEqual(desk.pictures, []);
   });
 
-  it('keeps what was known with the reason when a reading fails, and does not compare then', async () => {
+  it('keeps the last data and does not compare when a poll fails', async () => {
     const watch = desk.watch();
     await settle();
     server.failure = new ClientError(fleetError('timeout', 'no answer in time'));

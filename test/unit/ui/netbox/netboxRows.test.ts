@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxRows, targetOfRow } from '../../../../src/ui/netbox/netboxRows.ts';
+import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { differenceOfAllKinds } from './pageBench.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
@@ -24,8 +27,8 @@ const rowsOf = (over: Partial<NetBoxPicture>) => {
   return row ?? assert.fail('no row');
 };
 
-describe('rows of the view NetBox', () => {
-  it('name each cluster, and below it what differs with both values', () => {
+describe('the rows of the NetBox view', () => {
+  it('list each cluster with its differences', () => {
     const disk = changeOf({
       action: 'create',
       kind: 'disk',
@@ -35,17 +38,18 @@ describe('rows of the view NetBox', () => {
       fields: [],
     });
     const { children, description } = rowsOf({ difference: reportOf({ changes: [changeOf(), disk] }) });
-    assert.equal(description, '1 differs · prod-api');
+    const oneDifference = netboxViewMessages.differences({ count: 1 });
+    assert.equal(description, `${oneDifference} · prod-api`);
     assert.deepEqual(
-      children.map(({ label, description: reported }) => `${label}: ${reported}`),
-      ['lab: as in Proxmox', 'prod: 1 differs'],
+      children.map((row) => `${row.label}: ${row.description}`),
+      [`lab: ${netboxViewMessages.inSync()}`, `prod: ${oneDifference}`],
     );
     const [guest] = children[1]?.children ?? [];
-    assert.equal(guest?.description, 'memory 4096 → 8192 · 1 more');
-    assert.match(guest?.tooltip ?? '', /disk web-1 scsi1: not in NetBox/);
+    assert.equal(guest?.description, commonMessages.listAndMore({ list: 'memory 4096 → 8192', count: 1 }));
+    assert.ok(guest?.tooltip.includes(`disk web-1 scsi1: ${netboxViewMessages.missingInNetBox()}`));
   });
 
-  it('stand for what they name', () => {
+  it('have IDs that identify their subjects', () => {
     const { id, children } = rowsOf({ difference: differenceOfAllKinds });
     const prod = children.find(({ label }) => label === 'prod') ?? assert.fail();
     assert.deepEqual(
@@ -56,19 +60,28 @@ describe('rows of the view NetBox', () => {
     assert.equal(targetOfRow('guest/api/105'), null);
   });
 
-  it('never call a NetBox as in Proxmox that was not compared, whole, just now', () => {
+  it('show NetBox as in sync only after a complete and successful comparison', () => {
     const stateWords = (over: Partial<NetBoxPicture>) => rowsOf(over).state;
-    assert.equal(stateWords({ difference: null, comparedAtMs: null })?.label, 'not compared');
-    assert.equal(stateWords({ failure: 'prod-api cannot be read now.' })?.label, 'not readable');
+    assert.equal(
+      stateWords({ difference: null, comparedAtMs: null })?.code,
+      netboxViewMessages.notCompared.code,
+    );
+    assert.equal(
+      stateWords({ failure: 'prod-api cannot be read now.' })?.code,
+      netboxViewMessages.unavailable.code,
+    );
     const unread = reportOf({ unreadClusters: [{ cluster: 'prod', why: 'no answer in time' }] });
     assert.equal(stateWords({ difference: unread })?.tone, 'unknown');
-    assert.equal(rowsOf({ difference: unread }).children[1]?.description, 'not compared');
+    assert.equal(rowsOf({ difference: unread }).children[1]?.description, netboxViewMessages.notCompared());
     const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', why: 'disks were not read' }] });
-    assert.equal(stateWords({ difference: left })?.label, '1 cannot be written');
+    assert.equal(stateWords({ difference: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
     assert.deepEqual(
       rowsOf({ difference: left }).children.map(({ description }) => description),
-      ['as in Proxmox', '1 cannot be written'],
+      [netboxViewMessages.inSync(), netboxViewMessages.cannotSync({ count: 1 })],
     );
-    assert.match(stateWords({})?.label ?? '', /^as in Proxmox at \d\d:\d\d$/);
+    assert.match(
+      stateWords({})?.label ?? '',
+      messagePattern(netboxViewMessages.inSyncAt, { time: /\d\d:\d\d/ }),
+    );
   });
 });

@@ -9,7 +9,7 @@ import { changeOf, reportOf, stateOf } from './support.ts';
 
 export const objectUrl = 'https://netbox.example.net/virtualization/virtual-machines/9/';
 
-/** One of everything that can differ. */
+/** A report with one difference of each kind. */
 export const differenceOfAllKinds = reportOf({
   changes: [changeOf(), changeOf({ subject: 'vm:prod/106', object: 'db', action: 'create', url: null })],
   questions: [
@@ -38,7 +38,7 @@ export const differenceOfAllKinds = reportOf({
   failed: [{ object: 'disk db scsi0', cluster: 'prod', why: 'size: too large' }],
 });
 
-/** The page over a server that keeps a NetBox, and the commands that it ran. */
+/** A NetBox page backed by a fake server, with the commands that the page has run. */
 export interface PageBench {
   readonly page: ConsolePage;
   readonly desk: NetBoxPoller;
@@ -47,6 +47,7 @@ export interface PageBench {
   dispose(): void;
 }
 
+/** Opens the NetBox page after a first comparison. */
 export async function openBench(difference: () => NetBoxReport): Promise<PageBench> {
   const { clock, model } = openModel({
     api: { clusters: [buildCluster('prod')], guests: [buildGuest(105, { name: 'web-1' })] },
@@ -69,7 +70,7 @@ export async function openBench(difference: () => NetBoxReport): Promise<PageBen
     { model, clock, run: async (...call) => void ran.push(call), copy: async () => undefined },
     desk,
   );
-  if (page === null) throw new Error('there is no such page');
+  if (page === null) throw new Error('The NetBox page could not be opened.');
   return {
     page,
     desk,

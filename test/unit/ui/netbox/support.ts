@@ -1,6 +1,7 @@
 import type { NetBoxChange, NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 
+/** Builds a change to the memory of VM 105. */
 export function changeOf(over: Partial<NetBoxChange> = {}): NetBoxChange {
   return {
     action: 'update',
@@ -16,6 +17,7 @@ export function changeOf(over: Partial<NetBoxChange> = {}): NetBoxChange {
   };
 }
 
+/** Builds a dry-run report without differences. */
 export function reportOf(over: Partial<NetBoxReport> = {}): NetBoxReport {
   return {
     run: 'a1b2c3d4',
@@ -38,6 +40,7 @@ export function reportOf(over: Partial<NetBoxReport> = {}): NetBoxReport {
   };
 }
 
+/** Builds the state of an idle NetBox sync. */
 export function stateOf(over: Partial<NetBoxState> = {}): NetBoxState {
   return {
     url: 'https://netbox.example.net',

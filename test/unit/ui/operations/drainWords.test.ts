@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
 import { drainLines, drainSteps, leftoverLines } from '../../../../src/ui/operations/drainWords.ts';
+import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
+import { containerLabel } from '../../../support/guestLabels.ts';
 
 const plan = drainPlanSchema.parse({
   steps: [
@@ -16,19 +18,22 @@ const plan = drainPlanSchema.parse({
 });
 
 describe('draining a node', () => {
-  it('is told before it begins: what moves where, what HA does, and what goes down and why', () => {
+  it('describes the migrations, the guests left to HA, and the shutdowns with their reasons', () => {
+    const targets = ['pve2', 'pve3']
+      .map((node) => nodeImpactMessages.countToNode({ count: 1, node }))
+      .join(', ');
     assert.deepEqual(drainLines(plan), [
-      '2 guests move: 1 to pve2, 1 to pve3.',
-      '1 guest is moved by HA once the node is in maintenance, which Proxmox offers in its shell only.',
-      '1 guest cannot move and is shut down:',
-      '    ct 201 dongle: Guest 201 uses usb0 of its node.',
-      'Of 1 guest it is not known where it can go. You decide next:',
-      '    ct 202 silent: pve1:8006: no answer',
-      '2 guests that are off stay where they are.',
+      nodeImpactMessages.willMigrate({ count: 2, targets }),
+      nodeImpactMessages.movedByHa({ count: 1 }),
+      nodeImpactMessages.willShutDown({ count: 1 }),
+      `    ${containerLabel(201, 'dongle')}: Guest 201 uses usb0 of its node.`,
+      nodeImpactMessages.undecided({ count: 1 }),
+      `    ${containerLabel(202, 'silent')}: pve1:8006: no answer`,
+      nodeImpactMessages.stoppedRemain({ count: 2 }),
     ]);
   });
 
-  it('does what was told and nothing that is not understood', () => {
+  it('runs the described steps and skips unrecognized ones', () => {
     assert.deepEqual(drainSteps(plan), [
       { verb: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
       { verb: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },

@@ -6,8 +6,8 @@ import { verbOptionsSchema } from '../../../../src/contract/operate/verbs.ts';
 import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
 import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
 
-describe('what an option of a verb can be', () => {
-  it('is listed with what speaks for and against each, as text', () => {
+describe('the choices for an option', () => {
+  it('are listed with their details, warnings and blockers', () => {
     const { choices } = optionChoicesSchema.parse({
       choices: [
         { value: 'free', detail: '30 GiB of memory free afterwards' },
@@ -28,7 +28,7 @@ describe('what an option of a verb can be', () => {
 });
 
 describe('several guests', () => {
-  it('are started by number, and stopped backwards', () => {
+  it('are started in VMID order and stopped in reverse', () => {
     const order = (verb: 'start' | 'shutdown') =>
       inRunOrder(verb, [{ vmid: 102 }, { vmid: 110 }, { vmid: 101 }]).map(({ vmid }) => vmid);
     assert.deepEqual(
@@ -41,8 +41,8 @@ describe('several guests', () => {
   });
 });
 
-describe('the options of a verb', () => {
-  it('are read as the form asks for them: a snapshot has a name that Proxmox takes', () => {
+describe('the options of an operation', () => {
+  it('are validated the same way by the form and the schema', () => {
     const isTaken = (name: unknown) => verbOptionsSchema('snapshot').safeParse({ name }).success;
     for (const name of ['before-upgrade', 'ab'])
       assert.deepEqual([textFault(snapshot.takes.name, name), isTaken(name)], [null, true], name);
@@ -54,7 +54,7 @@ describe('the options of a verb', () => {
     assert.deepEqual(begun, { name: 'before-2026-12-03-0405' });
   });
 
-  it('are nothing else, and left out only where that is declared', () => {
+  it('reject unknown keys, invalid values and missing required values', () => {
     const { error } = verbOptionsSchema('backup').safeParse({ storage: 'nas', mode: 'fast', force: 1 });
     assert.deepEqual(error?.issues.map(({ code, path }) => [code, ...path]).sort(), [
       ['invalid_value', 'mode'],

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { clockText } from '../../../../src/base/clockText.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { haGroupVerbs, haRuleVerbs } from '../../../../src/contract/operate/haConfigVerbs.ts';
+import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
+import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { haMeaning, rulesAfterRemoval } from '../../../../src/ui/operations/haMeaning.ts';
 import { outlookOf } from '../../../../src/ui/operations/haOutlook.ts';
 import {
@@ -29,6 +32,8 @@ import {
   buildRule,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 const clusterId = 'cluster:c.prod';
@@ -41,9 +46,14 @@ const resources = [
 ];
 const modelWith = (over: object = {}) =>
   openModel({ c: { ...buildFleet(), nodes, guests, resources, ...over } }).model;
+const liveMigration = haImpactMessages.liveMigration({
+  resource: 'vm:101 guest-101',
+  from: 'pve1',
+  to: 'pve3',
+});
 
-describe('what an order to HA means', () => {
-  it('is said of rules that lose a guest', () => {
+describe('the impact of an HA operation', () => {
+  it('includes the rules that lose a resource', () => {
     const rules = [
       buildRule('pair'),
       buildNodeRule('alone', ['pve1'], ['vm:101']),
@@ -51,13 +61,13 @@ describe('what an order to HA means', () => {
       buildNodeRule('others', ['pve1'], ['vm:102']),
     ];
     assert.deepEqual(rulesAfterRemoval(rules, ['vm:101']), [
-      'Rule pair keeps 1 resource and no longer does anything.',
-      'Rule alone is removed with its last resource.',
-      'Rule three keeps 2 of 3 resources.',
+      haImpactMessages.ruleIneffective({ rule: 'pair', count: 1 }),
+      haImpactMessages.ruleRemoved({ rule: 'alone' }),
+      haImpactMessages.ruleShrinks({ rule: 'three', count: 2, total: 3 }),
     ]);
   });
 
-  it('asks before a guest stops, and not when it is off already', () => {
+  it('needs confirmation only if a running guest will stop', () => {
     const ask = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
       const order = { verb: 'set_ha_state', guests: some, options: { state } } as const;
@@ -70,23 +80,26 @@ describe('what an order to HA means', () => {
       );
     };
     const question = ask('disabled', 'running');
-    assert.match(question?.kind === 'modal' ? question.detail : '', /^HA shuts it down/);
+    assert.match(
+      question?.kind === 'modal' ? question.detail : '',
+      messagePattern(haImpactMessages.shutsDownOne),
+    );
     assert.equal(ask('disabled', 'stopped'), null);
     assert.equal(ask('ignored', 'running'), null);
   });
 
-  it('asks before a move that interrupts a guest', () => {
+  it('includes the downtime of a move', () => {
     const stops = (verb: 'migrate_with_ha' | 'relocate_with_ha', over: Partial<Guest>) => {
       const order = { verb, guests: [buildGuest(101, over)], options: { target: 'pve2' } };
       return haMeaning(modelWith(), clusterId, order, builtAtMs).stops;
     };
     assert.equal(stops('migrate_with_ha', {}), null);
-    assert.match(stops('migrate_with_ha', { kind: 'lxc' }) ?? '', /shut down, moved and started again/);
-    assert.match(stops('relocate_with_ha', {}) ?? '', /services are down meanwhile/);
+    assert.equal(stops('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
+    assert.equal(stops('relocate_with_ha', {}), haImpactMessages.restartsOne());
     assert.equal(stops('relocate_with_ha', { status: 'stopped' }), null);
   });
 
-  it('foretells what a change of group moves, containers by a restart', () => {
+  it('includes the moves that a change of group causes', () => {
     const model = modelWith({
       groups: [buildGroup('far', { restricted: true, nodes: [{ name: 'pve3', priority: 0 }] })],
     });
@@ -95,13 +108,16 @@ describe('what an order to HA means', () => {
       const order = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
       return haMeaning(model, clusterId, order, builtAtMs).stops;
     };
-    assert.equal(meaning(101), 'vm:101 guest-101 moves from pve1 to pve3 while it runs.');
-    assert.equal(meaning(201), 'ct:201 guest-201 is stopped, moved from pve1 to pve3, and started again.');
+    assert.equal(meaning(101), liveMigration);
+    assert.equal(
+      meaning(201),
+      haImpactMessages.restartMigration({ resource: 'ct:201 guest-201', from: 'pve1', to: 'pve3' }),
+    );
   });
 });
 
-describe('rules and groups that somebody puts together', () => {
-  it('are sent just as they were read', () => {
+describe('drafts of HA rules and groups', () => {
+  it('survive a round trip', () => {
     for (const rule of [buildRule('apart'), buildNodeRule('db', ['pve1', 'pve2'], ['vm:101'])]) {
       const draft = draftOfRule(rule);
       assert.ok(draft);
@@ -119,7 +135,7 @@ describe('rules and groups that somebody puts together', () => {
     assert.equal(haGroupVerbs.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
   });
 
-  it('are left alone where a part of them is not known here', () => {
+  it('are not created from unrecognized or incomplete records', () => {
     assert.equal(draftOfRule(buildRule('new', { kind: 'unknown' })), null);
     assert.equal(draftOfRule(buildRule('x', { disabled: null })), null);
     const avoiding = buildNodeRule('avoid', ['pve1'], ['vm:101']);
@@ -127,32 +143,35 @@ describe('rules and groups that somebody puts together', () => {
     assert.equal(draftOfGroup(buildGroup('db', { restricted: null })), null);
   });
 
-  it('name nodes as Proxmox writes them', () => {
+  it("parse nodes in Proxmox's syntax", () => {
     assert.deepEqual(parseNodes('pve1:2, pve2', ['pve1', 'pve2']), [
       { name: 'pve1', priority: 2 },
       { name: 'pve2' },
     ]);
-    for (const [text, fault] of [
-      ['', /at least one/],
-      ['pve9', /There is no node pve9/],
-      ['pve1:high', /from 0 to 999/],
-      ['pve1 pve1', /twice/],
+    for (const [text, error] of [
+      ['', haImpactMessages.noNodes()],
+      ['pve9', haImpactMessages.unknownNode({ node: 'pve9', nodes: 'pve1, pve2' })],
+      ['pve1:high', haImpactMessages.invalidPriority({ entry: 'pve1:high', node: 'pve1' })],
+      ['pve1 pve1', haImpactMessages.duplicateNode({ node: 'pve1' })],
     ] as const)
-      assert.match(String(parseNodes(text, ['pve1', 'pve2'])), fault);
+      assert.equal(parseNodes(text, ['pve1', 'pve2']), error);
   });
 
-  it('are shown with what comes of them', () => {
+  it('are previewed with their moves and findings', () => {
     const model = modelWith();
     const record = buildNodeRule('far', ['pve3'], ['vm:101']);
     const { lines, isQuiet } = outlookOf(model, clusterId, { rule: { name: 'far', record } }, builtAtMs);
     assert.equal(isQuiet, false);
-    assert.equal(lines[0], 'vm:101 guest-101 moves from pve1 to pve3 while it runs.');
-    assert.match(lines.join('\n'), /note: Rule far leaves no node but pve3/);
+    assert.equal(lines[0], liveMigration);
+    assert.match(
+      lines.join('\n'),
+      messagePattern(checkMessages.singleNodeTitle, { rule: /.*far.*/, node: 'pve3' }),
+    );
     assert.equal(outlookOf(model, clusterId, {}, builtAtMs).isQuiet, true);
   });
 });
 
-describe('the way out of an error', () => {
+describe('recovery from the HA error state', () => {
   const task = {
     upid: 'u',
     node: 'pve1',
@@ -163,8 +182,10 @@ describe('the way out of an error', () => {
     status: 'no such disk',
   };
 
-  it('says what failed with the last words of its log', () => {
-    const failed = { label: 'vm 101 a', node: 'pve1', isRunning: true, task };
+  it('describes the failed task with the end of its log', () => {
+    const guest = vmLabel(101, 'a');
+    const inError = haImpactMessages.inErrorOnNode({ guest, node: 'pve1' });
+    const failed = { label: guest, node: 'pve1', isRunning: true, task };
     const log = {
       cluster: 'prod',
       upid: 'u',
@@ -177,9 +198,14 @@ describe('the way out of an error', () => {
       [{ ...failed, log: { ...log, lines: ['looking', '', 'TASK ERROR: no such disk'] } }],
       0,
     );
-    assert.match(lines[0] ?? '', /^HA gave up on it on pve1: qmstart at \d\d:\d\d failed, no such disk\.$/);
+    const cause = haImpactMessages.taskFailedAt({
+      task: 'qmstart',
+      time: clockText(builtAtMs),
+      status: 'no such disk',
+    });
+    assert.equal(lines[0], `${inError} ${cause}`);
     assert.equal(lines[1], '    looking');
-    assert.match(lines.at(-1) ?? '', /shut down in between/);
+    assert.equal(lines.at(-1), haImpactMessages.recoveryShutsDownOne());
     const several = recoverLines(
       [
         { ...failed, log: null },
@@ -187,18 +213,18 @@ describe('the way out of an error', () => {
       ],
       0,
     );
-    assert.match(several[1] ?? '', /^vm 101 a on pve1: no failed task is reported/);
+    assert.equal(several[1], `${inError} ${haImpactMessages.noFailedTask()}`);
   });
 
-  it('does not call an error mended whose guest is gone', () => {
-    assert.match(nothingToRecover([]), /no error of it any more/);
+  it('distinguishes a cleared error from a missing guest', () => {
+    assert.equal(nothingToRecover([]), haImpactMessages.nothingToRecover());
     assert.equal(
       nothingToRecover([buildResource(109, { name: null, state: 'error' })]),
-      'vm:109: HA has it in error, and no such guest is listed. Remove it from HA if the guest is gone.',
+      haImpactMessages.guestMissing({ resource: 'vm:109' }),
     );
   });
 
-  it('takes the newest task that failed, and gives the guest back what it was to be', () => {
+  it('uses the latest failed task and restores the requested state', () => {
     const ended = { ...task, startS: task.startS + 60, status: 'OK' };
     assert.equal(failedTask([{ ...task, startS: 1 }, ended, task])?.startS, task.startS);
     assert.equal(failedTask([ended]), null);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NodeVerb } from '../../../../src/contract/operate/nodeVerbs.ts';
+import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { nodeOffLines } from '../../../../src/ui/operations/nodeOffWords.ts';
 import {
   buildCluster,
@@ -8,9 +9,10 @@ import {
   buildLrm,
   buildNode,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
-describe('the question before a node is switched off', () => {
+describe('the confirmation for shutting down a node', () => {
   const lines = (quorum: object, over: object = {}, verb: NodeVerb = 'shut_down_node') => {
     const idle = { lrm: buildLrm({ state: 'idle', watchdog: 'standby' }) };
     const { model } = openModel({
@@ -28,36 +30,43 @@ describe('the question before a node is switched off', () => {
   };
 
   it('describes HA guests and other guests separately', () => {
-    const shutdown = lines({}).join(' ');
-    assert.match(shutdown, /1 HA guest will be stopped and restarted on other nodes.*shutdown policy/);
-    assert.match(shutdown, /2 guests without HA .*180s.*powered off/);
-    assert.match(
-      lines({}, {}, 'reboot_node').join(' '),
-      /1 HA guest .*until the node is back.*shutdown policy/,
-    );
+    const policy = nodeImpactMessages.shutdownPolicy();
+    assert.deepEqual(lines({}).slice(1, 4), [
+      nodeImpactMessages.haRestartsElsewhere({ count: 1 }),
+      policy,
+      nodeImpactMessages.unmanagedPoweredOff({ count: 2, seconds: 180 }),
+    ]);
+    assert.deepEqual(lines({}, {}, 'reboot_node').slice(1, 3), [
+      nodeImpactMessages.haWaitsForReboot({ count: 1 }),
+      policy,
+    ]);
   });
 
-  it('promises no restart when HA cannot act', () => {
+  it('predicts no restart when HA cannot act', () => {
     for (const shown of [
       lines({ votes: 2, margin: 0 }),
       lines({}, { fencing: buildFencing({ state: 'disarmed' }) }),
       lines({}, { mode: 'standalone' }),
     ])
-      assert.match(shown.join(' '), /1 HA guest will be stopped, and HA cannot restart it/);
+      assert.match(shown.join(' '), messagePattern(nodeImpactMessages.haCannotRestart, { count: 1 }));
   });
 
   it('says whether the cluster keeps quorum', () => {
-    assert.equal(lines({}).at(-1), 'The cluster keeps quorum.');
+    assert.equal(lines({}).at(-1), nodeImpactMessages.keepsQuorum());
     assert.equal(
       lines({ votes: 2, margin: 0 }).at(-1),
-      'The cluster loses quorum (1 vote left, 2 needed): nothing can be changed, and pve2 resets.',
+      `${nodeImpactMessages.losesQuorum({ votes: 1, needed: 2 })} ${nodeImpactMessages.selfFence({ nodes: 'pve2' })}`,
     );
-    assert.equal(lines({ state: 'notQuorate' }).at(-1), 'The cluster has no quorum now.');
-    assert.doesNotMatch(lines({}, { mode: 'standalone' }).join(' '), /quorum/);
+    assert.equal(lines({ state: 'notQuorate' }).at(-1), nodeImpactMessages.noQuorumNow());
+    assert.equal(
+      lines({}, { mode: 'standalone' }).at(-1),
+      nodeImpactMessages.unmanagedPoweredOff({ count: 2, seconds: 180 }),
+      'no line about quorum follows',
+    );
   });
 
-  it('promises nothing where votes are not reported or old', () => {
-    const unknown = 'Whether the cluster keeps quorum without it is not known.';
+  it('makes no quorum prediction if the votes are missing or stale', () => {
+    const unknown = nodeImpactMessages.quorumUnknown();
     assert.equal(lines({ votes: null }).at(-1), unknown);
     assert.equal(lines({}, { freshness: { lastSuccessMs: 0, consecutiveFailures: 9 } }).at(-1), unknown);
   });

@@ -1,15 +1,21 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { guestSchema } from '../../../../src/contract/model/guest.ts';
+import { verbWords } from '../../../../src/domain/text/verbWords.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
+import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
 import { guestRefusal, operateRefusal } from '../../../../src/ui/operations/operateGate.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const guest = guestSchema.parse({
   ...{ id: 'guest:lab/105', cluster: 'lab', vmid: 105, kind: 'qemu', name: 'db-01', status: 'running' },
   haManaged: 'managed',
 });
 
-describe('whether guests can be operated', () => {
+describe('the checks before an operation', () => {
   const picture = (fields: object) => ({
     connectionName: 'Office',
     nameCluster: (key: string) => key,
@@ -20,39 +26,52 @@ describe('whether guests can be operated', () => {
     }),
   });
 
-  it('is refused with the step that helps', () => {
+  it('reject missing write access and name the remedy', () => {
     assert.equal(operateRefusal(picture({}), 'lab'), null);
     assert.deepEqual(operateRefusal(picture({}), 'prod'), {
       reason: 'writesOff',
-      sentence: 'Writes to prod are off.',
+      sentence: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
       remedy: 'turnOnWrites',
     });
     assert.match(
       operateRefusal(picture({ permissions: ['view'] }), 'lab')?.sentence ?? '',
-      /lacks .* operate_guests/,
+      messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
     );
-    assert.match(operateRefusal({ ...picture({}), isOffered: false }, 'lab')?.sentence ?? '', /only reads/);
+    assert.match(
+      operateRefusal({ ...picture({}), isOffered: false }, 'lab')?.sentence ?? '',
+      messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
+    );
     assert.equal(
       operateRefusal({ ...picture({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
-      'Writes to prod (demo) are off.',
+      availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
     );
-    assert.equal(operateRefusal(undefined, 'lab'), null, 'the server knows');
+    assert.equal(operateRefusal(undefined, 'lab'), null, 'the server decides');
   });
 
-  it('is refused for a guest only where its last report is sure of it', () => {
-    assert.equal(guestRefusal('start', guest), 'is running');
+  it("reject an operation only if the guest's known state rules it out", () => {
+    assert.equal(guestRefusal('start', guest), availabilityMessages.guestStatus({ status: 'running' }));
     assert.equal(guestRefusal('start', { ...guest, status: null }), null);
     assert.equal(guestRefusal('start', { ...guest, status: 'unknown' }), null);
-    assert.equal(guestRefusal('reset', { ...guest, kind: 'lxc' }), 'is a container');
-    assert.equal(guestRefusal('stop', { ...guest, template: true }), 'is a template');
+    assert.equal(guestRefusal('reset', { ...guest, kind: 'lxc' }), availabilityMessages.isContainer());
+    assert.equal(guestRefusal('stop', { ...guest, template: true }), availabilityMessages.isTemplate());
   });
 
-  it('asks nothing where nothing can be lost, a button where service stops, a name where it is protected', () => {
+  it('ask for confirmation only if there is downtime, and for the name of a protected cluster', () => {
     assert.equal(operateConfirmation('start', [guest], 'lab', 'protected'), null);
     const button = operateConfirmation('shutdown', [guest], 'lab', 'guarded');
     assert.equal(button?.kind, 'modal');
-    assert.equal(button?.title, 'Shut Down vm 105 db-01 on lab?');
-    assert.match(button?.kind === 'modal' ? button.detail : '', /HA keeps it off/);
+    assert.equal(
+      button?.title,
+      haImpactMessages.confirmQuestion({
+        operation: verbWords.shutdown.title,
+        subject: vmLabel(105, 'db-01'),
+        cluster: 'lab',
+      }),
+    );
+    assert.match(
+      button?.kind === 'modal' ? button.detail : '',
+      messagePattern(haImpactMessages.keepsOneStopped),
+    );
     const typed = operateConfirmation('shutdown', [guest], 'lab', 'protected');
     assert.equal(typed?.kind === 'typed' ? typed.expected : null, 'lab');
   });

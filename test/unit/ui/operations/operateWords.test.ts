@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { verbWords } from '../../../../src/domain/text/verbWords.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { operatedSentence, operateTitle } from '../../../../src/ui/changes/operateWords.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
+import { vmLabel } from '../../../support/guestLabels.ts';
 
-/** How a run is called, and how its end is reported. */
+/** Returns the title and the result text of a run with the given items. */
 const reported = (...results: readonly object[]): (string | null)[] => {
   const run = runSchema.parse({
     ...{ run_uuid: 'r', state: 'done', cluster: 'lab' },
@@ -16,19 +20,31 @@ const guest = (vmid: number, rest: object = {}) => ({
 });
 const node = (name: string) => ({ op: 'wake_node', node: name, name, message: 'Awake.' });
 
-describe('a run of verbs', () => {
-  it('is told by what became of its guest or node', () => {
-    assert.deepEqual(reported(guest(105)), ['Shut Down vm 105 g105', 'vm 105 g105: Shut down.']);
-    assert.deepEqual(reported(node('pve3')), ['Wake node pve3', 'node pve3: Awake.']);
+const shutDown = verbWords.shutdown.title;
+const wake = runStateMessages.wake();
+
+describe('a run of operations', () => {
+  it('is described by the result for its guest or node', () => {
+    const [vm, pve3] = [vmLabel(105, 'g105'), changeTextMessages.node({ name: 'pve3' })];
+    assert.deepEqual(reported(guest(105)), [`${shutDown} ${vm}`, `${vm}: Shut down.`]);
+    assert.deepEqual(reported(node('pve3')), [`${wake} ${pve3}`, `${pve3}: Awake.`]);
   });
 
-  it('counts several, and names the first that went wrong and what was left out', () => {
-    const refused = { status: 'failed', outcome: 'refused', message: 'It is locked. Nothing was done.' };
-    const left = { status: 'cancelled', outcome: null, message: null };
-    assert.deepEqual(reported(guest(101), guest(102, refused), guest(103, left)), [
-      'Shut Down 3 guests',
-      'Doing it: 1 of 3 guests done. vm 102 g102: It is locked. Nothing was done. 1 left out.',
+  it('is summarized with counts, the first failure and the canceled steps', () => {
+    const rejected = { status: 'failed', outcome: 'refused', message: 'It is locked. Nothing was done.' };
+    const canceled = { status: 'cancelled', outcome: null, message: null };
+    const activity = 'Doing it';
+    assert.deepEqual(reported(guest(101), guest(102, rejected), guest(103, canceled)), [
+      `${shutDown} ${runStateMessages.guestCount({ count: 3 })}`,
+      [
+        runStateMessages.guestsCompleted({ activity, succeeded: 1, total: 3 }),
+        `${vmLabel(102, 'g102')}: ${rejected.message}`,
+        runStateMessages.stepsCanceled({ count: 1 }),
+      ].join(' '),
     ]);
-    assert.deepEqual(reported(node('pve2'), node('pve3')), ['Wake 2 nodes', 'Doing it: 2 of 2 nodes done.']);
+    assert.deepEqual(reported(node('pve2'), node('pve3')), [
+      `${wake} ${runStateMessages.nodeCount({ count: 2 })}`,
+      runStateMessages.nodesCompleted({ activity, succeeded: 2, total: 2 }),
+    ]);
   });
 });

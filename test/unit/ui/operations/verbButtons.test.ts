@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
+import type { VerbName } from '../../../../src/contract/operate/verbs.ts';
 import type { ActionButton } from '../../../../src/contract/panels.ts';
+import { verbButton } from '../../../../src/domain/text/verbButton.ts';
+import { verbWords } from '../../../../src/domain/text/verbWords.ts';
 import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
+import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { offSentences } from '../../../../src/ui/operations/offWords.ts';
 import { guestButtons, guestHaButtons, haStackButtons } from '../../../../src/ui/operations/verbButtons.ts';
 import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 const picture = (fields: object = {}): DeskPicture => ({
@@ -29,9 +35,15 @@ const picture = (fields: object = {}): DeskPicture => ({
 
 const all = ['operate_guests', 'operate_nodes', 'manage_ha'];
 
-/** "Start: It is running.", or the label alone where it can be pressed. */
+/** Returns the label of each button, followed by the reason if it is disabled. */
 const reported = (buttons: readonly ActionButton[]) =>
   buttons.map(({ label, off }) => (off == null ? label : `${label}: ${off}`));
+const enabled = (...operations: VerbName[]) => operations.map((operation) => verbButton(operation, []).label);
+const disabled = (reason: string, ...operations: VerbName[]) =>
+  enabled(...operations).map((label) => `${label}: ${reason}`);
+const hasStatus = (status: string) => availabilityMessages.guestStatus({ status });
+const locked = availabilityMessages.locked({ lock: 'backup' });
+const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
   const cluster = { ...buildCluster('prod'), isNodeLost: false };
@@ -39,97 +51,130 @@ describe('the buttons of a guest', () => {
     reported(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...over }, desk));
   const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
 
-  it('are off with the reason where its state does not fit', () => {
+  it("are disabled with a reason if they do not apply to the guest's state", () => {
     assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
-      ...['Start: It is running.', 'Shut Down…', 'Reboot…', 'Stop…', 'Pause…', 'Reset…'],
-      ...['Migrate', 'Take Snapshot', 'Back Up Now', 'Clone'],
+      ...disabled(hasStatus('running'), 'start'),
+      ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot', 'backup', 'clone'),
     ]);
-    assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), ['Resume', 'Shut Down…: It is paused.']);
+    assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), [
+      ...enabled('resume'),
+      ...disabled(hasStatus('paused'), 'shutdown'),
+    ]);
     const container = buttons({ kind: 'lxc', status: 'stopped' });
     assert.deepEqual(container.slice(0, 4), [
-      ...['Start', 'Shut Down…: It is stopped.', 'Reboot…: It is stopped.', 'Stop…: It is stopped.'],
+      ...enabled('start'),
+      ...disabled(hasStatus('stopped'), 'shutdown', 'reboot', 'stop'),
     ]);
-    assert.ok(!container.some((label) => /Pause|Reset/.test(label)));
+    for (const vmOnly of enabled('suspend', 'reset'))
+      assert.ok(!container.some((label) => label.startsWith(vmOnly)));
     assert.deepEqual(
-      buttons({ template: true, status: 'stopped' }).filter((label) => !label.endsWith('It is a template.')),
-      ['Back Up Now', 'Clone'],
-    );
-  });
-
-  it('are off while it is locked or the cluster has no quorum, but for what works then', () => {
-    const off = buttons({ status: 'running', lock: 'backup', haManaged: 'notManaged' });
-    assert.deepEqual(off.slice(1), [
-      ...['Shut Down…', 'Reboot…', 'Stop…', 'Pause…', 'Reset…', 'Migrate', 'Take Snapshot'].map(
-        (label) => `${label}: It is locked (backup).`,
+      buttons({ template: true, status: 'stopped' }).filter(
+        (label) => !label.endsWith(availabilityMessages.isTemplate()),
       ),
-      ...['Back Up Now: It is locked (backup).', 'Clone: It is locked (backup).'],
-    ]);
-    assert.equal(buttons({ status: 'stopped', lock: 'suspended' })[0], 'Start');
-    assert.equal(
-      buttons({ status: 'stopped', haManaged: 'managed', haState: 'error' })[0],
-      'Start: HA has it in error. Recover it first.',
+      enabled('backup', 'clone'),
     );
-    const free = (haManaged: string) =>
-      buttons({ status: 'running', haManaged }, noQuorum).filter((label) => !label.includes(':'));
-    assert.deepEqual(free('notManaged'), ['Shut Down…', 'Stop…', 'Pause…', 'Reset…']);
-    assert.deepEqual(free('managed'), ['Pause…', 'Reset…']);
   });
 
-  it('are off while its node is lost, but for what HA does without it', () => {
+  it('are disabled by a lock or missing quorum, except for operations that still work', () => {
+    assert.deepEqual(
+      buttons({ status: 'running', lock: 'backup', haManaged: 'notManaged' }).slice(1),
+      disabled(
+        locked,
+        'shutdown',
+        'reboot',
+        'stop',
+        'suspend',
+        'reset',
+        'migrate',
+        'snapshot',
+        'backup',
+        'clone',
+      ),
+    );
+    assert.deepEqual(buttons({ status: 'stopped', lock: 'suspended' }).slice(0, 1), enabled('start'));
+    assert.deepEqual(
+      buttons({ status: 'stopped', haManaged: 'managed', haState: 'error' }).slice(0, 1),
+      disabled(availabilityMessages.inErrorState(), 'start'),
+    );
+    const available = (haManaged: string) =>
+      buttons({ status: 'running', haManaged }, noQuorum).filter((label) => !label.includes(':'));
+    assert.deepEqual(available('notManaged'), enabled('shutdown', 'stop', 'suspend', 'reset'));
+    assert.deepEqual(available('managed'), enabled('suspend', 'reset'));
+  });
+
+  it('are disabled while the node is offline, except for HA operations that do not need it', () => {
     const guest = buildGuest(150, { status: 'unknown', haManaged: 'managed' });
-    const lost = { ...cluster, isNodeLost: true };
+    const offline = { ...cluster, isNodeLost: true };
     const all = [
-      ...guestButtons('guest:demo.prod/150', guest, lost, picture()),
-      ...guestHaButtons('guest:demo.prod/150', guest, undefined, lost, picture()),
+      ...guestButtons('guest:demo.prod/150', guest, offline, picture()),
+      ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, picture()),
     ];
     assert.deepEqual(
-      reported(all).filter((label) => !label.endsWith(': Its node is lost.')),
-      ['Set Requested State', 'Remove from HA…'],
+      reported(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
+      enabled('set_ha_state', 'remove_from_ha'),
     );
   });
 
-  it('say what keeps all of them off, and how that is changed', () => {
-    const closed = buttons({ status: 'running' }, {}, picture({ writable_clusters: [] }));
-    assert.equal(closed.at(-1), 'Turn On Writes…');
-    assert.ok(closed.slice(0, -1).every((label) => label.endsWith(': Writes to prod are off.')));
+  it('show the reason and the remedy when all of them are disabled', () => {
+    const unwritable = buttons({ status: 'running' }, {}, picture({ writable_clusters: [] }));
+    assert.equal(unwritable.at(-1), changeTextMessages.turnOnWrites());
+    assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
     const guest = buildGuest(150, { haManaged: 'notManaged' });
-    const ha = (desk: DeskPicture, at = cluster) =>
-      reported(guestHaButtons('guest:demo.prod/150', guest, undefined, at, desk));
-    assert.deepEqual(ha(picture()), ['Add to HA']);
-    assert.match(
-      ha(picture({ permissions: ['view'] }))[0] ?? '',
-      /^Add to HA: .* lacks the permission manage_ha/,
+    const ha = (desk: DeskPicture, location = cluster) =>
+      reported(guestHaButtons('guest:demo.prod/150', guest, undefined, location, desk));
+    assert.deepEqual(ha(picture()), enabled('add_to_ha'));
+    assert.deepEqual(
+      ha(picture({ permissions: ['view'] })),
+      disabled(
+        availabilityMessages.missingPermission({ connection: 'Office', permission: 'manage_ha' }),
+        'add_to_ha',
+      ),
     );
-    assert.match(ha(picture(), noQuorum)[0] ?? '', /^Add to HA: The cluster has no quorum/);
+    assert.deepEqual(ha(picture(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
     const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, picture({ writes_enabled: false }));
-    assert.deepEqual([quiet?.off, quiet?.isOffSaid], ['Writes to prod are off.', true]);
+    assert.deepEqual([quiet?.off, quiet?.isOffSaid], [readOnly, true]);
     const stack = haStackButtons(
       { id: 'cluster:demo.prod', record: cluster },
       picture({ writes_enabled: false }),
     );
     assert.deepEqual(reported(stack).slice(-2), [
-      'Create HA Rule: Writes to prod are off.',
-      'Turn On Writes…',
+      ...disabled(readOnly, 'create_ha_rule'),
+      changeTextMessages.turnOnWrites(),
     ]);
   });
 
-  it('agree with the hover of its row', () => {
-    const locked = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
-    const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), locked] } });
+  it("agree with the tooltip of the guest's row", () => {
+    const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
+    const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
     const why = (rowId: string, desk: DeskPicture) => {
       model.setRights('demo', desk);
       return offSentences(model, rowId);
     };
+    const titles = (...operations: VerbName[]) =>
+      operations.map((operation) => verbWords[operation].title).join(', ');
     assert.deepEqual(why('guest:demo.prod/101', picture()), []);
+    const commands = titles(
+      'start',
+      'migrate',
+      'snapshot',
+      'delete_snapshot',
+      'revert',
+      'backup',
+      'clone',
+      'move_disk',
+    );
     assert.deepEqual(why('guest:demo.prod/150', picture()), [
-      'Start, Migrate, Take Snapshot, Delete Snapshot, Revert Pending Changes, Back Up Now, Clone, Move Disk: It is locked (backup).',
+      availabilityMessages.someUnavailable({ commands, reason: locked }),
     ]);
-    const closed = ['Cannot be operated: Writes to prod are off.'];
+    const noneAvailable = [availabilityMessages.noneAvailable({ reason: readOnly })];
     for (const id of ['guest:demo.prod/101', 'node:demo.prod/pve1', 'cluster:demo.prod'])
-      assert.deepEqual(why(id, picture({ writes_enabled: false, permissions: [...all] })), closed, id);
+      assert.deepEqual(why(id, picture({ writes_enabled: false, permissions: [...all] })), noneAvailable, id);
     assert.match(
       why('node:demo.prod/pve1', picture())[0] ?? '',
-      /^Reboot.*lacks the permission operate_nodes/,
+      messagePattern(availabilityMessages.someUnavailable, {
+        commands: new RegExp(`${titles('reboot_node')}.*`),
+        reason: availabilityMessages.missingPermission({ connection: 'Office', permission: 'operate_nodes' }),
+      }),
     );
   });
 });

@@ -1,4 +1,4 @@
-// What the Debian packages of set-up are called by other distributions, so that a person there can install them.
+// The names of the required Debian packages in other distributions, for instructions on installing them manually.
 
 const managers = {
   dnf: {
@@ -36,25 +36,25 @@ const managers = {
   },
 };
 
-const plainNames = {
-  'libkrb5-dev': 'the headers of Kerberos',
+const descriptions = {
+  'libkrb5-dev': 'the Kerberos headers',
   'g++': 'a C++ compiler',
   'fonts-dejavu-core': 'a TrueType font',
-  chromium: 'Chromium or Chrome (PROXBOX_CHROMIUM may name the executable)',
+  chromium: 'Chromium or Chrome (or set PROXBOX_CHROMIUM to the executable)',
   python3: 'Python 3',
-  'libpq-dev': 'the headers of libpq',
+  'libpq-dev': 'the libpq headers',
   'redis-tools': 'Redis or Valkey',
-  postgresql: 'PostgreSQL (PROXBOX_POSTGRES_BIN may name the folder with initdb and postgres)',
+  postgresql: 'PostgreSQL (or set PROXBOX_POSTGRES_BIN to the folder with initdb and postgres)',
 };
 
-/** What a person does on a machine without apt. `hasCommand` tells which package manager there is. */
-export function adviceWithoutApt(debianNames, hasCommand) {
+/** Returns installation instructions for a machine without apt. `hasCommand` detects the package manager. */
+export function manualInstallInstructions(debianNames, hasCommand) {
   const manager = Object.keys(managers).find(hasCommand);
   if (manager === undefined) {
-    const things = debianNames.map((name) => plainNames[name] ?? name).join(', ');
-    return `Missing on this machine: ${things}. Install them, then run the command again.`;
+    const list = debianNames.map((name) => descriptions[name] ?? name).join(', ');
+    return `Missing packages: ${list}. Install them, then try again.`;
   }
   const { install, names } = managers[manager];
   const packages = debianNames.map((name) => names[name] ?? name).join(' ');
-  return `Missing on this machine: ${packages}. Run this, then run the command again:\n  sudo ${install} ${packages}`;
+  return `Missing packages: ${packages}. Run this, then try again:\n  sudo ${install} ${packages}`;
 }

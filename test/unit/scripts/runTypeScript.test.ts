@@ -5,7 +5,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../../scripts/lib/base.mjs';
-import { findMarkedProcesses, markerName, nestedMarker, signalAll } from '../../../scripts/lib/marked.mjs';
+import {
+  findMarkedProcesses,
+  markerName,
+  nestedMarker,
+  signalAll,
+} from '../../../scripts/lib/processMarker.mjs';
 import { waitUntil } from '../../support/processes.ts';
 
 describe('a script that npm runs', () => {
@@ -20,15 +25,15 @@ describe('a script that npm runs', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('ends with all it started when npm is killed and the shell between them is not', async () => {
+  it('exits with all its children when npm is killed but its shell is not', async () => {
     const program = path.join(folder, 'program.mjs');
     writeFileSync(program, "process.stdout.write('runs'); setInterval(() => {}, 1000);\n");
     const script = path.join(folder, 'script.mjs');
-    const module = path.join(rootDir, 'scripts', 'lib', 'handOver.mjs');
-    const handedOver = JSON.stringify(path.relative(rootDir, program));
+    const module = path.join(rootDir, 'scripts', 'lib', 'runTypeScript.mjs');
+    const relativePath = JSON.stringify(path.relative(rootDir, program));
     writeFileSync(
       script,
-      `import { handOver } from ${JSON.stringify(module)};\nhandOver(${handedOver}, []);\n`,
+      `import { runTypeScript } from ${JSON.stringify(module)};\nrunTypeScript(${relativePath}, []);\n`,
     );
     const npm = path.join(folder, 'npm.mjs');
     const command = JSON.stringify(`"${process.execPath}" "${script}"; true`);

@@ -1,24 +1,24 @@
-// Finds processes by a variable in their environment. Every process we start carries it and its children inherit it,
-// so they are found again even when their parent is gone, which a process group alone does not give: browsers make
-// groups of their own. Where there is no /proc (macOS) nothing is found, and ending the process itself must do.
+// Finds processes by a marker variable in their environment. Children inherit the marker, so they can be found after
+// their parent has exited. Process groups are not enough, because browsers create their own. Without /proc (macOS),
+// nothing is found and only the direct child is stopped.
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 
 export const markerName = 'PROXBOX_RUN';
 
-/** A new marker below the one this process was started with. */
+/** Creates a marker nested under the one that this process was started with. */
 export function nestedMarker(outer = process.env[markerName] ?? '') {
   return `${outer}/${randomUUID()}`;
 }
 
-/** The fields of a process from its state on, which is the third; the name before it may hold anything. */
+/** Returns the fields of /proc/PID/stat from the third one on. The process name before them can contain any character. */
 function readStat(pid) {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** When a process began, in ticks since the machine did; undefined when it is gone or nobody reports. */
-export function startOfProcess(pid) {
+/** Returns a process's start time in ticks since boot, or undefined if it has exited or /proc is not available. */
+export function processStartTime(pid) {
   try {
     return readStat(pid)[19];
   } catch {
@@ -26,7 +26,7 @@ export function startOfProcess(pid) {
   }
 }
 
-/** The npm that runs this script: our parent, or the parent of the shell that it starts scripts through. */
+/** Returns the PID of the npm that runs this script: the parent process, or the parent of the shell in between. */
 export function findOuterNpm() {
   try {
     const isShell = /^\w{0,2}sh$/.test(readFileSync(`/proc/${process.ppid}/comm`, 'utf8').trim());
@@ -49,7 +49,7 @@ function readProcess(pid) {
         .find((entry) => entry.startsWith(`${markerName}=`))
         ?.slice(markerName.length + 1);
     } catch {
-      // Not ours to read, so not ours.
+      // The process belongs to another user.
     }
     return { pid, parentPid: Number(parent), marker };
   } catch {
@@ -57,7 +57,7 @@ function readProcess(pid) {
   }
 }
 
-/** Ids of living processes that carry this marker or descend from one that does, without this process itself. */
+/** Returns the PIDs of running processes that have this marker or descend from one that does, excluding this process. */
 export function findMarkedProcesses(marker) {
   let names;
   try {
@@ -85,12 +85,13 @@ export function findMarkedProcesses(marker) {
   return [...found];
 }
 
+/** Sends a signal to processes, ignoring those that have already exited. */
 export function signalAll(pids, signal) {
   for (const pid of pids) {
     try {
       process.kill(pid, signal);
     } catch {
-      // It ended in the meantime.
+      // The process has already exited.
     }
   }
 }

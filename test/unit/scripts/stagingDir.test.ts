@@ -10,9 +10,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { makePartDir, putInPlace } from '../../../scripts/lib/partDir.mjs';
+import { commitStagingDir, createStagingDir } from '../../../scripts/lib/stagingDir.mjs';
 
-describe('a folder that is filled beside its place', () => {
+describe('a staging folder', () => {
   let folder: string;
 
   beforeEach(() => {
@@ -21,23 +21,23 @@ describe('a folder that is filled beside its place', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   for (const name of ['plain', 'with blank (1)']) {
-    it(`has a path that makefiles can read, and replaces what was there: ${name}`, () => {
+    it(`has a path that makefiles can handle and replaces its destination: ${name}`, () => {
       const parent = path.join(folder, name);
       const dir = path.join(parent, 'host');
       mkdirSync(dir, { recursive: true });
       writeFileSync(path.join(dir, 'old'), '');
-      const killed = makePartDir(dir);
+      const killed = createStagingDir(dir);
       writeFileSync(path.join(killed, 'half'), '');
-      const partDir = makePartDir(dir);
-      assert.match(partDir, /^[\w./-]+$/);
+      const stagingDir = createStagingDir(dir);
+      assert.match(stagingDir, /^[\w./-]+$/);
       assert.equal(existsSync(path.join(killed, 'half')), false);
-      writeFileSync(path.join(partDir, 'new'), 'whole');
+      writeFileSync(path.join(stagingDir, 'new'), 'whole');
       assert.deepEqual(readdirSync(dir), ['old']);
-      putInPlace(partDir, dir);
+      commitStagingDir(stagingDir, dir);
       assert.equal(readFileSync(path.join(dir, 'new'), 'utf8'), 'whole');
       assert.deepEqual(readdirSync(dir), ['new', 'package.json']);
       assert.deepEqual(readdirSync(parent), ['host']);
-      assert.equal(existsSync(partDir), false);
+      assert.equal(existsSync(stagingDir), false);
     });
   }
 });

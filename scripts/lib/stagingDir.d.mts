@@ -1,0 +1,2 @@
+export function createStagingDir(dir: string): string;
+export function commitStagingDir(stagingDir: string, dir: string): void;

@@ -1,0 +1,55 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Help texts of the aggregator's command line. */
+export const cliHelpMessages = defineMessages('cliHelp', {
+  help: 'show this help',
+  config: 'configuration file (YAML or JSON)',
+
+  serve:
+    'Polls Proxmox VE clusters and serves their quorum and high availability state. With a store configured, it also plans and applies changes, and records approval requests and the audit log.',
+  port: 'port to listen on, or 0 for a free port (default: {port})',
+  host: 'address to listen on (default: {host}); any other address exposes plain HTTP to the network',
+  publicUrl: 'URL of the TLS reverse proxy, such as https://aggregator.example.net',
+  allowedHost: 'additional host name to accept (repeatable)',
+  logLevel: 'one of {levels} (default: info)',
+  embedded:
+    'read one JSON line with "config" and "apiKey" from standard input, listen on a free loopback port, and exit once standard input closes and active runs have finished',
+  version: 'print the version',
+  commandsHeading: 'Commands (each has its own --help):',
+  keysSummary: 'manage API keys',
+  syncSummary: 'sync Proxmox to NetBox once',
+  serveOutput:
+    'When the server is ready, it prints one JSON line to standard output:\n{example}\nLogs are written to standard error as JSON lines.',
+
+  keys: 'Manages the API keys in the store. The aggregator can be running at the same time.',
+  action: 'one of the actions below',
+  actor: 'user of the new key (bootstrap, create)',
+  permissions: 'comma-separated permissions of the new key (bootstrap, create)',
+  label: 'label of the new key (bootstrap, create)',
+  expiresInDays: 'lifetime of the new key (create)',
+  id: 'ID of the key (rotate, revoke)',
+  evenLast: 'allow revoking the last key that can manage keys (revoke)',
+  actionsHeading: 'Actions:',
+  list: 'list all keys',
+  bootstrap: 'create the first key (default permissions: view,admin); works only once',
+  create: 'create another key; it is printed once and not stored',
+  rotate: "replace a key's secret; the old one stops working immediately",
+  revoke: 'revoke a key permanently',
+  permissionList:
+    'Permissions: {permissions}\nEvery key needs "view", because the other permissions do not work without it.',
+
+  sync: 'Compares Proxmox with the configured NetBox and writes the differences to NetBox.',
+  dryRun: 'show the differences without writing them',
+  cluster: 'sync only this cluster (repeatable)',
+  adopt:
+    'link this guest, node, cluster or address to the matching object that was entered manually in NetBox (repeatable); use NAME=ID to choose the object, NAME=new to create a new one, or "all" to accept every match',
+  sweep:
+    'mark guests that no longer exist in Proxmox as decommissioning; CODE comes from a dry run and covers exactly the guests that it listed',
+  delete: 'with --sweep, delete the guests that were already marked',
+  branch: 'write to this netbox-branching branch, creating it if necessary',
+  wait: 'if another sync of this NetBox is running on this machine, wait for it',
+  timeout: 'stop after this time (default: {seconds}); the next run continues from there',
+  json: 'print the result as one JSON document',
+  exitCodes:
+    'Exit codes:\n  0  NetBox is up to date, or the dry run succeeded\n  1  the sync failed\n  2  invalid arguments or configuration\n  3  incomplete: data could not be read, NetBox rejected objects, or a match needs --adopt\n  4  timed out\n  5  another sync is running',
+});
