@@ -33,7 +33,7 @@ render(
 
 let areBannersUnfolded = false;
 let blocks: readonly ShownBlock[] = [];
-let isAsking = false;
+let isRequestPending = false;
 
 /** The last version of a block. For a table, this can be a patch. */
 type ShownBlock = Exclude<ToPage['blocks'][number], { readonly kind: 'same' }>;
@@ -51,15 +51,15 @@ function show(message: ToPage): void {
       (block) => html`<div class="block" id=${block.id}>${drawBlock(block)}</div>`,
     )}`,
   );
-  if (message.hasMore) askForMore();
+  if (message.hasMore) requestMoreRows();
 }
 
 /** Requests the next rows after the current ones are painted, so that the first rows appear without waiting for all. */
-function askForMore(): void {
-  if (isAsking) return;
-  isAsking = true;
+function requestMoreRows(): void {
+  if (isRequestPending) return;
+  isRequestPending = true;
   requestAnimationFrame(() => {
-    isAsking = false;
+    isRequestPending = false;
     send({ type: 'more' });
   });
 }

@@ -137,7 +137,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     },
     ...historyPlace(config.history, writeSide, clock),
     clock,
-    askTime: () => firstTime(clusters.intent),
+    readClusterTime: () => firstTime(clusters.intent),
     logger,
   });
   const { netbox } = config;

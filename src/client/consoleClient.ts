@@ -36,14 +36,14 @@ export interface ConsoleClient {
  * change or a restart.
  */
 export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleClient {
-  const { ask } = contractCalls(client);
+  const { call } = contractCalls(client);
   return {
     async open(request) {
       const {
         console_id,
         join_within_s: _,
         ...console
-      } = await ask(consoleRoutes.openConsole, { body: request, deadlineMs: longDeadlineMs });
+      } = await call(consoleRoutes.openConsole, { body: request, deadlineMs: longDeadlineMs });
       const held: ((listeners: ConsoleListeners) => void)[] = [];
       let listeners: ConsoleListeners | null = null;
       let isLeft = false;

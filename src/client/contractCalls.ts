@@ -44,8 +44,8 @@ export function isNotOffered(error: unknown): boolean {
 /** Calls the routes of the HTTP contract. See {@link contractCalls}. */
 interface ContractCalls {
   /** Returns the raw response body. */
-  askText(row: AnyRoute, call: Call): Promise<string>;
-  ask<Reply extends z.ZodType>(
+  callText(row: AnyRoute, call: Call): Promise<string>;
+  call<Reply extends z.ZodType>(
     row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     call?: Call,
   ): Promise<z.output<Reply>>;
@@ -58,7 +58,7 @@ interface ContractCalls {
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
 export function contractCalls(client: () => Promise<HttpClient>): ContractCalls {
-  const askText = async (row: AnyRoute, call: Call): Promise<string> => {
+  const callText = async (row: AnyRoute, call: Call): Promise<string> => {
     if (row.method === 'DELETE') throw new Error('this client does not support DELETE routes');
     const http = await client();
     const reply = await http.request({
@@ -71,11 +71,11 @@ export function contractCalls(client: () => Promise<HttpClient>): ContractCalls 
     if (reply.status < 200 || reply.status > 299) throw refusalOf(reply);
     return reply.body;
   };
-  const ask = async <Reply extends z.ZodType>(
+  const call = async <Reply extends z.ZodType>(
     row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     call: Call = {},
-  ): Promise<z.output<Reply>> => parse(row.reply, await askText(row, call));
-  return { ask, askText };
+  ): Promise<z.output<Reply>> => parse(row.reply, await callText(row, call));
+  return { call, callText };
 }
 
 function textsOf(query: Call['query'] = {}): Record<string, string> {

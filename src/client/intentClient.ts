@@ -116,7 +116,7 @@ export interface IntentClient {
   }): Promise<Page<DeletionRequest>>;
   deletionRequest(id: number): Promise<DeletionRequest>;
   /** Creates an approval request. Nothing happens until a second person approves it. */
-  askFor(wish: DeletionWish): Promise<DeletionRequest>;
+  requestApproval(wish: DeletionWish): Promise<DeletionRequest>;
   compareDeletion(id: number): Promise<DeletionComparison>;
   approveDeletion(id: number, target: DeletionTarget): Promise<DeletionRequest>;
   rejectDeletion(id: number, reason: string): Promise<DeletionRequest>;
@@ -135,25 +135,25 @@ export interface IntentClient {
  * a restart.
  */
 export function createIntentClient(client: () => Promise<HttpClient>): IntentClient {
-  const { ask, askText } = contractCalls(client);
+  const { call, callText } = contractCalls(client);
   return {
-    me: () => ask(identityRoutes.me),
-    acknowledge: (cluster, body) => ask(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
+    me: () => call(identityRoutes.me),
+    acknowledge: (cluster, body) => call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
     async endAcknowledgement(cluster, body) {
-      await ask(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
+      await call(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
     },
-    settings: () => ask(settingsRoutes.intentSettings),
-    changeSettings: (patch) => ask(settingsRoutes.changeIntentSettings, { body: patch }),
+    settings: () => call(settingsRoutes.intentSettings),
+    changeSettings: (patch) => call(settingsRoutes.changeIntentSettings, { body: patch }),
     plan: (cluster, diffs) =>
-      ask(intentRoutes.plan, { body: { cluster, diffs }, deadlineMs: longDeadlineMs }),
+      call(intentRoutes.plan, { body: { cluster, diffs }, deadlineMs: longDeadlineMs }),
     apply: (cluster, { runUuid, diffs, planHash }) =>
-      ask(intentRoutes.apply, {
+      call(intentRoutes.apply, {
         query: { cluster, wait: 'false' },
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
         deadlineMs: longDeadlineMs,
       }),
     operate: (cluster, { runUuid, steps, atOnce, drainNode }) =>
-      ask(operateRoutes.operate, {
+      call(operateRoutes.operate, {
         body: {
           cluster,
           run_uuid: runUuid,
@@ -163,53 +163,53 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         },
       }),
     drainPlan: (cluster, node) =>
-      ask(operateRoutes.drainPlan, { params: { cluster, node }, deadlineMs: longDeadlineMs }),
+      call(operateRoutes.drainPlan, { params: { cluster, node }, deadlineMs: longDeadlineMs }),
     checkSteps: async (cluster, steps) =>
-      (await ask(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
+      (await call(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
     optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>
-      ask(operateRoutes.optionChoices, { params: { cluster, vmid, verb, option }, query: chosen }),
+      call(operateRoutes.optionChoices, { params: { cluster, vmid, verb, option }, query: chosen }),
     async run(runUuid) {
       try {
-        return await ask(intentRoutes.run, { params: { run_uuid: runUuid } });
+        return await call(intentRoutes.run, { params: { run_uuid: runUuid } });
       } catch (error) {
         if (error instanceof RefusedByServer && error.reason === 'run_unknown') return null;
         throw error;
       }
     },
     async runs(query) {
-      const { runs, next_before: nextBefore } = await ask(intentRoutes.runs, { query: { ...query } });
+      const { runs, next_before: nextBefore } = await call(intentRoutes.runs, { query: { ...query } });
       return { rows: runs, nextBefore };
     },
-    cancelRun: (runUuid) => ask(intentRoutes.cancelRun, { params: { run_uuid: runUuid } }),
-    pauseRun: (runUuid) => ask(intentRoutes.pauseRun, { params: { run_uuid: runUuid } }),
-    resumeRun: (runUuid) => ask(intentRoutes.resumeRun, { params: { run_uuid: runUuid } }),
+    cancelRun: (runUuid) => call(intentRoutes.cancelRun, { params: { run_uuid: runUuid } }),
+    pauseRun: (runUuid) => call(intentRoutes.pauseRun, { params: { run_uuid: runUuid } }),
+    resumeRun: (runUuid) => call(intentRoutes.resumeRun, { params: { run_uuid: runUuid } }),
     followRun: (runUuid, afterId, listeners) => follow(client, runUuid, afterId, listeners),
     async deletionRequests({ states, ...query }) {
-      const { requests, next_before: nextBefore } = await ask(intentRoutes.deletionRequests, {
+      const { requests, next_before: nextBefore } = await call(intentRoutes.deletionRequests, {
         query: { ...query, state: states?.join(',') },
       });
       return { rows: requests, nextBefore };
     },
-    askFor: (body) => ask(intentRoutes.createDeletionRequest, { body, deadlineMs: longDeadlineMs }),
-    deletionRequest: (id) => ask(intentRoutes.deletionRequest, { params: { id } }),
-    compareDeletion: (id) => ask(intentRoutes.compareDeletion, { params: { id } }),
-    approveDeletion: (id, target) => ask(intentRoutes.approveDeletion, { params: { id }, body: target }),
-    rejectDeletion: (id, reason) => ask(intentRoutes.rejectDeletion, { params: { id }, body: { reason } }),
+    requestApproval: (body) => call(intentRoutes.createDeletionRequest, { body, deadlineMs: longDeadlineMs }),
+    deletionRequest: (id) => call(intentRoutes.deletionRequest, { params: { id } }),
+    compareDeletion: (id) => call(intentRoutes.compareDeletion, { params: { id } }),
+    approveDeletion: (id, target) => call(intentRoutes.approveDeletion, { params: { id }, body: target }),
+    rejectDeletion: (id, reason) => call(intentRoutes.rejectDeletion, { params: { id }, body: { reason } }),
     async executeDeletion(id, target) {
-      await ask(intentRoutes.executeDeletion, {
+      await call(intentRoutes.executeDeletion, {
         params: { id },
         body: target,
         deadlineMs: longDeadlineMs,
       });
     },
-    taskLog: (cluster, upid) => ask(intentRoutes.taskLog, { params: { cluster, upid } }),
+    taskLog: (cluster, upid) => call(intentRoutes.taskLog, { params: { cluster, upid } }),
     async audit(query) {
-      const { entries, next_before: nextBefore } = await ask(auditRoutes.audit, { query });
+      const { entries, next_before: nextBefore } = await call(auditRoutes.audit, { query });
       return { rows: entries, nextBefore };
     },
-    verifyAudit: () => ask(auditRoutes.auditVerify, { deadlineMs: longDeadlineMs }),
+    verifyAudit: () => call(auditRoutes.auditVerify, { deadlineMs: longDeadlineMs }),
     exportAudit: (format) =>
-      askText(auditRoutes.auditExport, { query: { format }, deadlineMs: longDeadlineMs }),
+      callText(auditRoutes.auditExport, { query: { format }, deadlineMs: longDeadlineMs }),
   };
 }
 

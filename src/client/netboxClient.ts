@@ -28,18 +28,18 @@ const readDeadlineMs = 120_000;
  * a restart.
  */
 export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxClient {
-  const { ask } = contractCalls(client);
+  const { call } = contractCalls(client);
   return {
     async state() {
       try {
-        return await ask(netboxRoutes.netboxState);
+        return await call(netboxRoutes.netboxState);
       } catch (error) {
         if (isNotOffered(error)) return null;
         throw error;
       }
     },
-    difference: () => ask(netboxRoutes.netboxDifference, { deadlineMs: comparisonDeadlineMs }),
-    objects: async () => (await ask(netboxRoutes.netboxObjects, { deadlineMs: readDeadlineMs })).objects,
-    update: (request) => ask(netboxRoutes.updateNetBox, { body: request }),
+    difference: () => call(netboxRoutes.netboxDifference, { deadlineMs: comparisonDeadlineMs }),
+    objects: async () => (await call(netboxRoutes.netboxObjects, { deadlineMs: readDeadlineMs })).objects,
+    update: (request) => call(netboxRoutes.updateNetBox, { body: request }),
   };
 }

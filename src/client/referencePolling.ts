@@ -39,13 +39,13 @@ export async function pollReference(
   store: FleetStore,
   clock: Clock,
 ): Promise<PollResult> {
-  const asked = ask(
+  const versionRequest = fetchRoute(
     client,
     { path: routes.version.path },
     (body): Answer<unknown> => ({ state: 'read', value: body, dropped: 0 }),
   );
   const { answers, lost } = await readAll(client, endpoints);
-  const version = await asked;
+  const version = await versionRequest;
   const { summary } = answers;
   const parsedVersion = routes.version.reply.safeParse(version.state === 'read' ? version.value : null);
   return {
@@ -96,9 +96,9 @@ async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Prom
     return readStatus(body);
   };
   const [summary, status, resources] = await Promise.all([
-    ask(client, { path: routes.haSummary.path, query }, readSummary),
-    ask(client, { path: routes.clusterStatus.path, query }, readOrigins),
-    ask(client, { path: routes.clusterResources.path, query }, readResources),
+    fetchRoute(client, { path: routes.haSummary.path, query }, readSummary),
+    fetchRoute(client, { path: routes.clusterStatus.path, query }, readOrigins),
+    fetchRoute(client, { path: routes.clusterResources.path, query }, readResources),
   ]);
   return { answers: { summary, status, resources }, lost };
 }
@@ -156,7 +156,7 @@ interface Question {
   readonly query?: Readonly<Record<string, string>> | undefined;
 }
 
-async function ask<T>(
+async function fetchRoute<T>(
   client: HttpClient,
   what: Question,
   read: (body: unknown) => Answer<T>,

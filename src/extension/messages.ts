@@ -37,7 +37,7 @@ const openQuestions = new Set<string>();
  * Shows a modal dialog. Resolves to `undefined` if it is dismissed or the same dialog is already open: a double click
  * runs a command twice, which would otherwise prompt twice.
  */
-export async function askModal<Button extends string>(
+export async function showModal<Button extends string>(
   text: string,
   detail: string,
   ...buttons: readonly Button[]
@@ -94,7 +94,7 @@ export function showUntil(text: string, links: readonly string[], end: Promise<v
 }
 
 /** Prompts for one line of text, and stays open when it loses focus. Resolves to `undefined` if the user cancels. */
-export function askLine(options: vscode.InputBoxOptions): Thenable<string | undefined> {
+export function promptForText(options: vscode.InputBoxOptions): Thenable<string | undefined> {
   const { title, prompt, validateInput } = options;
   return vscode.window.showInputBox({
     ...options,

@@ -119,7 +119,7 @@ export class HttpConnection implements Disposable {
     const deadline = deadlines.start(request.deadlineMs);
     const { signal } = deadline;
     try {
-      return await this.#ask(request, signal);
+      return await this.#execute(request, signal);
     } catch (error) {
       throw signal.aborted
         ? new HttpFailure('timeout', this.endpoint, timeoutText(request.deadlineMs))
@@ -129,7 +129,7 @@ export class HttpConnection implements Disposable {
     }
   }
 
-  async #ask(request: RawRequest, signal: AbortSignal): Promise<RawReply> {
+  async #execute(request: RawRequest, signal: AbortSignal): Promise<RawReply> {
     const { chunks, ...reply } = await this.#send(
       {
         method: request.method,

@@ -143,7 +143,7 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 /** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
 export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
   if (wanted.ofKind('pluginCluster').length === 0) return [];
-  const hasClusters = clusterIds(wanted, present).length > 0 || present.wasAsked('vmInterface');
+  const hasClusters = clusterIds(wanted, present).length > 0 || present.wasRequested('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
   // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
@@ -151,7 +151,7 @@ export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects)
     wanted.ofKind('backup').length > 0 ||
     wanted.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
   return pluginKinds.filter(
-    (kind) => !present.wasAsked(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
+    (kind) => !present.wasRequested(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
   );
 }
 

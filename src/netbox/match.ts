@@ -48,7 +48,7 @@ export function isCertainlyNew(match: Match): boolean {
  *
  * @param isAsked false if the object has no adoption question, in which case it must be adopted by name
  */
-export type Adopts = (key: string, isAsked: boolean) => boolean;
+export type Adopts = (key: string, isPrompted: boolean) => boolean;
 
 /** The value of a mapping that rejects every likely match. */
 export const newObject = 'new';

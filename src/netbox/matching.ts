@@ -26,7 +26,7 @@ export class Matching implements MatchResults {
   readonly #matches: Map<string, Match>;
   /** Keys of the desired objects, by the kind and ID of their match. */
   readonly #taken = new Map<string, string>();
-  readonly #asked = new Set<PresentObject>();
+  readonly #awaitingAdoption = new Set<PresentObject>();
   readonly #records = new Map<NetBoxKind, ReadonlyMap<string, PresentObject>>();
   /** Objects by kind and field, then by the field's lower-case value. */
   readonly #texts = new Map<string, ReadonlyMap<string, readonly PresentObject[]>>();
@@ -54,7 +54,7 @@ export class Matching implements MatchResults {
     const match = isHeld ? held : (this.#withoutMemory(object) ?? search(object));
     this.#matches.set(object.key, match);
     if (match.state === 'found') this.#taken.set(`${object.kind}:${match.object.id}`, object.key);
-    if (match.state === 'question') this.#asked.add(match.object);
+    if (match.state === 'question') this.#awaitingAdoption.add(match.object);
     return match;
   }
 
@@ -88,7 +88,7 @@ export class Matching implements MatchResults {
 
   /** Whether an object is matched or awaits an adoption decision. */
   isClaimed(object: PresentObject): boolean {
-    return this.keyOf(object.kind, object.id) !== null || this.#asked.has(object);
+    return this.keyOf(object.kind, object.id) !== null || this.#awaitingAdoption.has(object);
   }
 
   ownership(object: PresentObject): Ownership {
@@ -149,7 +149,7 @@ export class Matching implements MatchResults {
         (typeof name === 'string' ? this.#withText(wanted.kind, field, name)[0] : undefined),
     );
     // Sites are read only when an object is created in one.
-    return match.state === 'missing' && wanted.isExpected && this.#present.wasAsked(wanted.kind)
+    return match.state === 'missing' && wanted.isExpected && this.#present.wasRequested(wanted.kind)
       ? {
           state: 'blocked',
           why: netboxFindingMessages.configuredObjectMissing.message({ kind: wanted.kind, slug }),
@@ -209,7 +209,7 @@ export class Matching implements MatchResults {
 
   #customField(wanted: WantedObject): Match {
     // No field refers to a custom field by ID, so a placeholder is enough.
-    if (!this.#present.wasAsked('customField') && isInUse(wanted, this.#present))
+    if (!this.#present.wasRequested('customField') && isInUse(wanted, this.#present))
       return found({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = wanted.fields;
     const object = this.#present.all('customField').find((field) => textOf(field, 'name') === name?.value);

@@ -59,19 +59,19 @@ export class Naming {
 
   #freeName(
     wanted: WantedObject & { readonly kind: NamedKind },
-    asked: string,
+    requestedName: string,
     present: PresentObject | null,
   ): GivenName {
     const taken = this.#namesBeside(wanted, present);
     const limit = maxLength[wanted.kind];
     for (let number = 1; ; number += 1) {
-      const name = numbered(asked, number, limit);
+      const name = numbered(requestedName, number, limit);
       if (taken.has(name.toLowerCase())) continue;
       taken.add(name.toLowerCase());
       const why =
         number > 1
-          ? netboxFindingMessages.nameTaken.message({ name, takenName: numbered(asked, 1, limit) })
-          : name === asked
+          ? netboxFindingMessages.nameTaken.message({ name, takenName: numbered(requestedName, 1, limit) })
+          : name === requestedName
             ? null
             : netboxFindingMessages.nameTruncated.message({ name, limit });
       return { name, why };
@@ -98,7 +98,7 @@ export class Naming {
 }
 
 /** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
-function numbered(name: string, number: number, limit: number): string {
+function numbered(name: string, number, limit: number): string {
   const suffix = number === 1 ? '' : ` (${number})`;
   return `${[...name]
     .slice(0, limit - suffix.length)

@@ -43,7 +43,7 @@ export function isListNeeded(
   wanted: WantedObjects,
   present: PresentObjects,
 ): boolean {
-  if (present.wasAsked(kind)) return false;
+  if (present.wasRequested(kind)) return false;
   if (kind === 'customField')
     return hasForeignFields(present) || !wanted.ofKind(kind).every((field) => isInUse(field, present));
   if (kind === 'tag' && needsTagDetails(wanted, present)) return true;

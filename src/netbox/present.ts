@@ -13,7 +13,7 @@ export interface PresentObject {
 export class PresentObjects {
   readonly #kinds = new Map<NetBoxKind, Map<number, PresentObject>>();
   readonly #sorted = new Map<NetBoxKind, readonly PresentObject[]>();
-  readonly #asked = new Set<NetBoxKind>();
+  readonly #requestedKinds = new Set<NetBoxKind>();
   /** Objects that were requested by ID, by kind and ID. */
   readonly #requested = new Set<string>();
   readonly #dependents = new Map<string, string[]>();
@@ -24,7 +24,7 @@ export class PresentObjects {
 
   /** Adds the rows of a list, replacing earlier rows with the same ID. Rows without an ID are skipped. */
   add(kind: NetBoxKind, rows: readonly unknown[]): void {
-    this.#asked.add(kind);
+    this.#requestedKinds.add(kind);
     this.#take(kind, rows, true);
   }
 
@@ -43,8 +43,8 @@ export class PresentObjects {
   }
 
   /** Whether the list of a kind was requested, even if the request failed. */
-  wasAsked(kind: NetBoxKind): boolean {
-    return this.#asked.has(kind) || this.unread.has(kind);
+  wasRequested(kind: NetBoxKind): boolean {
+    return this.#requestedKinds.has(kind) || this.unread.has(kind);
   }
 
   get(kind: NetBoxKind, id: number): PresentObject | undefined {

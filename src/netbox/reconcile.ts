@@ -30,7 +30,7 @@ export function reconcile(wanted: WantedObjects, present: PresentObjects, option
   if (plan.questions.length === 0) return plan;
   const adopting = new Reconciler(wanted, present, {
     ...options,
-    adopts: (key, isAsked) => isAsked || options.adopts(key, false),
+    adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
   });
   const { changes } = adopting.plan();
   const unanswered = adopting.answered.filter(({ key }) => !options.adopts(key, true));

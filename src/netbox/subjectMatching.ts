@@ -190,7 +190,7 @@ export class SubjectMatching {
     const object = candidates[index];
     if (object === undefined) return null;
     if (verdicts[index] === 'likely')
-      return this.#ask(wanted, object, netboxChangeMessages.originOtherUuid());
+      return this.#requestAdoption(wanted, object, netboxChangeMessages.originOtherUuid());
     // Without the guest's configuration, a new name could also indicate a new guest.
     if (
       kind === 'vm' &&
@@ -221,7 +221,7 @@ export class SubjectMatching {
     step((guest) => {
       const vm = withVerdict(guest, 'likely');
       if (vm !== undefined)
-        return this.#ask(
+        return this.#requestAdoption(
           guest,
           vm,
           netboxChangeMessages.originOtherGuest({ guest: String(memoryOf(vm)?.id) }),
@@ -284,17 +284,17 @@ export class SubjectMatching {
     if (object === undefined) return null;
     const memory = memoryOf(object);
     if (memory !== null)
-      return this.#ask(wanted, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
+      return this.#requestAdoption(wanted, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
     const hasSameName = isSameName(textOf(object, 'name'), wanted.label);
     if (hasSameName && this.evidence.looksSynced(object)) return found(object);
-    return this.#ask(
+    return this.#requestAdoption(
       wanted,
       object,
       hasSameName ? netboxChangeMessages.originManual() : describe({ name: textOf(object, 'name') }),
     );
   }
 
-  #ask({ key }: WantedObject, object: PresentObject, why: string): Match {
+  #requestAdoption({ key }: WantedObject, object: PresentObject, why: string): Match {
     return this.#options.adopts(key, true)
       ? { state: 'found', object, isAdopted: memoryOf(object) === null, answered: why }
       : { state: 'question', object, why };

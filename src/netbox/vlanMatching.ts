@@ -37,7 +37,7 @@ export class VlanMatching {
   /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: WantedObject): Match {
     // Every interface has its VLAN already.
-    if (!this.#present.wasAsked('vlan')) return { state: 'held' };
+    if (!this.#present.wasRequested('vlan')) return { state: 'held' };
     const vid = vlan.fields.vid?.value;
     const place = this.#placeOf(vlan);
     const candidates = this.#present

@@ -62,7 +62,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     allowedHosts: loopbackHosts,
   });
   const url = await aggregator.app.listen({ host: '127.0.0.1', port: 0 });
-  const ask = async (headers: Record<string, string> = {}): Promise<number> => {
+  const timeRequest = async (headers: Record<string, string> = {}): Promise<number> => {
     const start = performance.now();
     const reply = await fetch(`${url}/proxmox/cluster/ha/summary`, {
       headers: { 'x-proxbox-api-key': key, ...headers },
@@ -71,7 +71,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     return performance.now() - start;
   };
   /** Has Proxmox asked, as whoever comes after more than a minute. */
-  const summary = (): Promise<number> => ask({ 'cache-control': 'no-cache' });
+  const summary = (): Promise<number> => timeRequest({ 'cache-control': 'no-cache' });
   try {
     await summary();
     await simulator.admin('/requests/reset', {});
@@ -82,7 +82,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     const calls = Math.max(...Object.values(requests.clusters).map(({ sinceReset }) => sinceReset));
     const good = await median(summary);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
-    const afterPause = await ask();
+    const afterPause = await timeRequest();
     await simulator.admin(`/clusters/${simulator.clusters[0]?.name}/fault`, { kind: 'hang' });
     const firstHang = await summary();
     const secondHang = await summary();

@@ -10,16 +10,16 @@ export async function startCountingProxy(target: string): Promise<{
   let requests = 0;
   let writes = 0;
   const { hostname, port } = new URL(target);
-  const server = createServer((asked, answer) => {
+  const server = createServer((incoming, answer) => {
     requests += 1;
-    if (!['GET', 'HEAD', 'OPTIONS'].includes(asked.method ?? '')) writes += 1;
-    const { method, url: path, headers } = asked;
+    if (!['GET', 'HEAD', 'OPTIONS'].includes(incoming.method ?? '')) writes += 1;
+    const { method, url: path, headers } = incoming;
     const passed = request({ hostname, port, method, path, headers }, (reply) => {
       answer.writeHead(reply.statusCode ?? 502, reply.headers);
       reply.pipe(answer);
     });
     passed.once('error', () => answer.destroy());
-    asked.pipe(passed);
+    incoming.pipe(passed);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();

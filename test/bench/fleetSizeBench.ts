@@ -19,7 +19,7 @@ interface Reply {
   readonly text: string;
 }
 
-function ask(url: string): Promise<Reply> {
+function timeRequest(url: string): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const startedMs = performance.now();
     const request = http.get(url, { agent: false, headers: { 'x-proxbox-api-key': benchKey } });
@@ -60,12 +60,12 @@ export async function measureFleetSize(): Promise<Figure[]> {
     const startedMs = performance.now();
     const waits: number[] = [];
     while (performance.now() - startedMs < windowMs) {
-      waits.push((await ask(`${server.url}/health`)).waitMs);
+      waits.push((await timeRequest(`${server.url}/health`)).waitMs);
       await pause(200);
     }
     // What a program used is reported once a second, so the time between two tellings counts, not that of this loop.
     const after = server.usage();
-    const reply = await ask(`${server.url}/fleet`);
+    const reply = await timeRequest(`${server.url}/fleet`);
     const { clusters, guests: known } = fleetSnapshotSchema.parse(JSON.parse(reply.text));
     // Of the middle cluster: one whose last reading met this large answer reports a second more.
     const intervals = clusters.map(({ freshness }) => freshness.intervalMs ?? 0).sort((a, b) => a - b);

@@ -27,7 +27,7 @@ export async function measureOperate(): Promise<Figure[]> {
         await proxmox.write('POST', `${guest.path}/status/${verb}`, {});
         direct.push(performance.now() - beganMs);
       } else {
-        const { status, text, body } = await service.ask(
+        const { status, text, body } = await service.request(
           'mira',
           'POST',
           `/proxmox/lxc/251/${verb}?endpoint_id=1`,
@@ -60,7 +60,7 @@ export async function measureOperate(): Promise<Figure[]> {
 
 async function ended(service: IntentService, { journal_entry_url: url }: DispatchedVerb): Promise<void> {
   await eventually(
-    async () => (await service.ask('mira', 'GET', url ?? '')).body as unknown as IntentRun,
+    async () => (await service.request('mira', 'GET', url ?? '')).body as unknown as IntentRun,
     ({ state }) => state === 'done',
   );
 }

@@ -39,14 +39,14 @@ describe('consoles in a real extension host', () => {
   };
 
   it('offer to turn on writes if the server is read-only', async () => {
-    const asked: unknown[] = [];
+    const promptArgs: unknown[] = [];
     await answering(
       'showWarningMessage',
-      (...args) => void asked.push(...args),
+      (...args) => void promptArgs.push(...args),
       async () => open('guest:consoles.lab/201'),
     );
-    assert.match(String(asked[0]), messagePattern(changeServiceMessages.writesDisabled));
-    assert.ok(asked.includes(extensionMessages.turnOnWrites()), String(asked));
+    assert.match(String(promptArgs[0]), messagePattern(changeServiceMessages.writesDisabled));
+    assert.ok(promptArgs.includes(extensionMessages.turnOnWrites()), String(promptArgs));
     const active = parts.services.registry.active.get('consoles');
     await active?.intent.changeSettings({
       netbox_to_proxmox_enabled: true,
@@ -117,16 +117,16 @@ describe('consoles in a real extension host', () => {
   });
 
   it('offer to start a stopped guest', async () => {
-    const asked: unknown[] = [];
+    const promptArgs: unknown[] = [];
     await answering(
       'showWarningMessage',
-      (...args) => void asked.push(...args),
+      (...args) => void promptArgs.push(...args),
       async () => open('guest:consoles.lab/150'),
     );
     assert.match(
-      String(asked[0]),
+      String(promptArgs[0]),
       messagePattern(consoleProxyMessages.guestStopped, { guest: /.*150.*scratch.*/ }),
     );
-    assert.ok(asked.includes(consoleTabMessages.startButton()));
+    assert.ok(promptArgs.includes(consoleTabMessages.startButton()));
   });
 });

@@ -367,11 +367,11 @@ describe('intent documents in a real extension host', () => {
           ),
         async () => vscode.commands.executeCommand(`proxbox.deletion.${verb}`, rows[0], rows),
       );
-    let asked = 0;
+    let promptCount = 0;
     await answering(
       'showInputBox',
       () => {
-        asked += 1;
+        promptCount += 1;
         return 'still in use';
       },
       async () =>
@@ -381,7 +381,7 @@ describe('intent documents in a real extension host', () => {
           async () => vscode.commands.executeCommand('proxbox.deletion.reject', rows[0], rows),
         ),
     );
-    assert.equal(asked, 1);
+    assert.equal(promptCount, 1);
     assert.deepEqual(
       requests().map(({ state, reject_reason: reason }) => [state, reason]),
       [

@@ -100,17 +100,17 @@ describe('NetBox in a real extension host', () => {
 
   it('receives only the selected guest, after a confirmation that names it', async () => {
     const row = `netbox/kept/vm:lab/101`;
-    const asked: unknown[] = [];
+    const promptArgs: unknown[] = [];
     await answering(
       'showWarningMessage',
       (...args) => {
-        asked.push(...args);
+        promptArgs.push(...args);
         return undefined;
       },
       () => vscode.commands.executeCommand('proxbox.netbox.update', { id: row }) as Promise<unknown>,
     );
     assert.match(
-      JSON.stringify(asked),
+      JSON.stringify(promptArgs),
       inOrder(messagePattern(netboxCommandMessages.updateQuestion, { count: 1 }), '101 web-1'),
     );
     assert.equal(writes(), 0);

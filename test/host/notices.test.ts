@@ -28,7 +28,7 @@ describe('notifications in a real extension host', () => {
   });
 
   it('report a loss of quorum once, with links, until quorum returns', async () => {
-    const asked: string[] = [];
+    const shownTitles: string[] = [];
     const ended: string[] = [];
     const power = (isOn: boolean): void =>
       simulated.simulator.world.command('lab', (behaviour, nowMs) => {
@@ -40,7 +40,7 @@ describe('notifications in a real extension host', () => {
       async (options, task) => {
         const { title = '' } = options as vscode.ProgressOptions;
         if (!title.includes(quorumAlarmMessages.noQuorum())) return;
-        asked.push(title);
+        shownTitles.push(title);
         await (task as (progress: vscode.Progress<object>) => Thenable<void>)({ report: () => undefined });
         ended.push(title);
       },
@@ -48,16 +48,16 @@ describe('notifications in a real extension host', () => {
         power(false);
         await eventually(
           'the loss to be reported',
-          () => asked[0],
+          () => shownTitles[0],
           () => parts.services.model.clusters()[0]?.record.quorum.state,
         );
         power(true);
         await eventually('the notification to close', () => ended[0]);
       },
     );
-    assert.equal(asked.length, 1);
+    assert.equal(shownTitles.length, 1);
     assert.match(
-      asked[0] ?? '',
+      shownTitles[0] ?? '',
       startsWith(
         `lab: ${quorumAlarmMessages.noQuorum()}`,
         '1/3',

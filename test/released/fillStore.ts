@@ -60,15 +60,15 @@ export async function fillStore(running: RunningStore): Promise<Filled> {
   ]);
 
   const target = (vmid: number) => ({ vmid, node: 'pve1', kind: 'qemu' });
-  const ask = async (vmid: number, reason: string): Promise<number> =>
+  const requestDeletion = async (vmid: number, reason: string): Promise<number> =>
     (await call('asker', 'POST', '/intent/deletion-requests', { ...target(vmid), cluster: 'lab', reason }))
       .id;
   const requests = {
-    pending: await ask(181, 'waits'),
-    approved: await ask(182, 'was approved'),
-    rejected: await ask(183, 'is still needed'),
-    destroyed: await ask(184, 'weg damit — 木'),
-    executable: await ask(lastingGuest, 'approved before the upgrade, executed after it'),
+    pending: await requestDeletion(181, 'waits'),
+    approved: await requestDeletion(182, 'was approved'),
+    rejected: await requestDeletion(183, 'is still needed'),
+    destroyed: await requestDeletion(184, 'weg damit — 木'),
+    executable: await requestDeletion(lastingGuest, 'approved before the upgrade, executed after it'),
   };
   const decide = (id: number, decision: string, body: unknown) =>
     call('decider', 'POST', `/intent/deletion-requests/${id}/${decision}`, body);

@@ -140,7 +140,7 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
   const [operations] = await operationsOf(running, filled);
   const lines: string[] = [];
   /** Calls a route with every key and records which ones were accepted. */
-  const askAll = async (
+  const probeWithEveryKey = async (
     what: string,
     method: string,
     route: string,
@@ -167,14 +167,14 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
       route: template.replaceAll('{cluster}', 'lab').replaceAll(/\{\w+\}/g, '0'),
       body: method === 'GET' || method === 'DELETE' ? undefined : {},
     };
-    await askAll(operation, method, route, () => body);
+    await probeWithEveryKey(operation, method, route, () => body);
   }
   for (const op of ['create', 'update', 'delete'])
     for (const kind of ['qemu', 'lxc']) {
       // The node does not exist, so nothing changes even if the key is accepted.
       const diffs = [{ op, kind, payload: { vmid: 77_777, node: 'nowhere' } }];
       const run = (who: string) => ({ run_uuid: `permissions-${op}-${kind}-${who}`, diffs });
-      await askAll(`Apply ${op} ${kind}`, 'POST', '/intent/apply?cluster=lab', run);
+      await probeWithEveryKey(`Apply ${op} ${kind}`, 'POST', '/intent/apply?cluster=lab', run);
     }
   return lines;
 }

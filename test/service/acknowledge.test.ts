@@ -95,9 +95,9 @@ describe('an acknowledged alarm', function () {
   it('keeps only existing guests, without duplicates', async () => {
     const service = await startIntentService();
     try {
-      await service.ask('mira', 'POST', '/fleet/refresh');
+      await service.request('mira', 'POST', '/fleet/refresh');
       const sent = { alarm: 'nodeLost node:lab/pve3', guests: [104, 104, 777_777] };
-      const { body } = await service.ask('mira', 'POST', '/fleet/clusters/lab/acknowledgements', sent);
+      const { body } = await service.request('mira', 'POST', '/fleet/clusters/lab/acknowledgements', sent);
       assert.deepEqual(body.guests, [104]);
     } finally {
       await service.stop();

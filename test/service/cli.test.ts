@@ -294,7 +294,7 @@ apiKeys:
         const { url } = JSON.parse(await child.firstLine) as { url: string };
         const { text } = await request(`${url}/proxmox/cluster/status`);
         assert.match(text, /"quorate":(?:1|true)/);
-        assert.match(proxy.asked[0]?.target ?? '', /^pve\.test:\d+$/);
+        assert.match(proxy.requests[0]?.target ?? '', /^pve\.test:\d+$/);
       } finally {
         await proxy.stop();
       }

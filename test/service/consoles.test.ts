@@ -32,7 +32,7 @@ describe('consoles of guests and nodes', () => {
   after(() => service.stop());
 
   const open = (body: object): Promise<Answer> =>
-    service.ask('mira', 'POST', '/consoles', { cluster: 'lab', ...body });
+    service.request('mira', 'POST', '/consoles', { cluster: 'lab', ...body });
   const join = (id: unknown, headers: Record<string, string> = { 'x-proxbox-api-key': people.mira }) =>
     new WebSocket(`${service.urls[0]?.replace('http', 'ws')}/consoles/${id}`, 'binary', { headers });
   const enter = async (body: object): Promise<{ answer: Answer; reader: SocketReader }> => {
@@ -53,7 +53,7 @@ describe('consoles of guests and nodes', () => {
     readonly message: string | null;
   }
   const journal = async (): Promise<Entry[]> => {
-    const { body } = await service.ask('mira', 'GET', '/audit?limit=500');
+    const { body } = await service.request('mira', 'GET', '/audit?limit=500');
     return (body.entries as unknown as Entry[]).filter(({ action }) => action.startsWith('console_'));
   };
   /** Waits until the newest console entry records a closed session. */
@@ -99,7 +99,7 @@ describe('consoles of guests and nodes', () => {
         ['console_open', 'succeeded', 'mira'],
       ],
     );
-    const { text } = await service.ask('mira', 'GET', '/audit/export?format=json');
+    const { text } = await service.request('mira', 'GET', '/audit/export?format=json');
     assert.doesNotMatch(`${text}${logged.join()}`, /hunter2|stty|PVEVNC/);
   });
 
@@ -246,7 +246,7 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('closes the consoles of a revoked key', async () => {
-    const made = await service.ask('mira', 'POST', '/auth/keys', {
+    const made = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'ann',
       permissions: ['view', 'open_console'],
     });
@@ -260,7 +260,7 @@ describe('consoles of guests and nodes', () => {
     const socket = join(id, headers);
     assert.equal(await statusOf(socket), 101);
     const closed = once(socket, 'close');
-    await service.ask('mira', 'DELETE', `/auth/keys/${made.body.id}`);
+    await service.request('mira', 'DELETE', `/auth/keys/${made.body.id}`);
     const [code, reason] = (await closed) as [number, Buffer];
     assert.deepEqual([code, String(reason)], [4001, consoleProxyMessages.keyRevoked()]);
     const { actor, message } = await closing();
@@ -272,7 +272,7 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('requires the open_console permission', async () => {
-    const made = await service.ask('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
+    const made = await service.request('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
     const reply = await fetch(`${service.urls[0]}/consoles`, {
       method: 'POST',
       headers: { 'x-proxbox-api-key': String(made.body.raw_key) },

@@ -35,8 +35,8 @@ describe('draining a node with 40 guests', () => {
       guest.config.set('hostpci0', '0000:01:00');
       bound.add(vmid);
     }
-    const asked = await service.ask('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
-    const { steps } = asked.body as unknown as DrainPlan;
+    const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
+    const { steps } = requested.body as unknown as DrainPlan;
     assert.equal(steps.length, guestsOnNode);
     assert.deepEqual(new Set(steps.filter(({ verb }) => verb === 'shutdown').map(({ vmid }) => vmid)), bound);
 
@@ -54,7 +54,7 @@ describe('draining a node with 40 guests', () => {
       );
       mostAtOnce = Math.max(mostAtOnce, busy.length);
     };
-    assert.equal((await service.ask('mira', 'POST', order.route, order.body)).status, 202);
+    assert.equal((await service.request('mira', 'POST', order.route, order.body)).status, 202);
     await service.opened[0]?.runsEnded();
     const ends = await eventually(order.ends, (found) => found !== null);
     assert.deepEqual(

@@ -41,7 +41,7 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         if (fault === 'lostReply') board?.set({ kind: fault });
         else if (fault !== null) faults.add({ ...fault, times: 1 });
         const order = runOf(service, [step], { cluster });
-        await service.ask('mira', 'POST', order.route, order.body);
+        await service.request('mira', 'POST', order.route, order.body);
         await service.opened[0]?.runsEnded();
         const [reported] = (await eventually(order.ends, (found) => found !== null)) ?? [];
         board?.set({ kind: 'none' });

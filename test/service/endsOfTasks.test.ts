@@ -70,7 +70,7 @@ describe('the result of every guest change sent to Proxmox', () => {
   afterEach(() => service.stop());
 
   const endOf = async (order: Order): Promise<Reported> => {
-    const answer = await service.ask(order.person, 'POST', order.route, order.body);
+    const answer = await service.request(order.person, 'POST', order.route, order.body);
     // A request may stay approved after Proxmox rejected its call.
     if (answer.status >= 400) return { status: 'failed', outcome: 'refused', message: answer.text };
     await service.opened[0]?.runsEnded();

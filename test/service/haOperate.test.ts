@@ -24,13 +24,13 @@ describe('HA operations on simulated clusters', () => {
     return found;
   };
   const begin = (cluster: ClusterName, steps: readonly object[], runUuid: string = randomUUID()) =>
-    service.ask('mira', 'POST', '/operate', { run_uuid: runUuid, cluster, steps });
+    service.request('mira', 'POST', '/operate', { run_uuid: runUuid, cluster, steps });
   const runOf = async (cluster: ClusterName, steps: readonly object[]): Promise<readonly RunItem[]> => {
     const begun = await begin(cluster, steps);
     assert.equal(begun.status, 202, begun.text);
     const { run_uuid: uuid } = begun.body as unknown as IntentRun;
     const run = await eventually(
-      async () => (await service.ask('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
+      async () => (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
       ({ state }) => state === 'done',
     );
     return run.results;
@@ -111,7 +111,7 @@ describe('HA operations on simulated clusters', () => {
 
   it('is visible in the proxbox-api HA routes immediately', async () => {
     const state = async () =>
-      (await service.ask('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
+      (await service.request('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
     assert.equal(await state(), 'started');
     for (const wished of ['ignored', 'stopped', 'started']) {
       const end = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: wished } });
@@ -299,7 +299,7 @@ describe('HA operations on simulated clusters', () => {
 
   it('rejects a rule change after a concurrent change', async () => {
     const digest = async () => {
-      const fleet = await service.ask('mira', 'GET', '/fleet');
+      const fleet = await service.request('mira', 'GET', '/fleet');
       const rules = (fleet.body as unknown as { rules: { cluster: string; digest: string }[] }).rules;
       return rules.find(({ cluster }) => cluster === 'prod')?.digest;
     };
@@ -322,7 +322,7 @@ describe('HA operations on simulated clusters', () => {
     for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
     // A request accepted before the node notices the quorum loss would wait for an HA stack that no longer works.
     await eventually(
-      async () => (await service.ask('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot,
+      async () => (await service.request('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot,
       ({ clusters }) => clusters.find(({ key }) => key === 'lab')?.quorum.state === 'notQuorate',
     );
     await eventually(

@@ -33,7 +33,7 @@ export interface IntentService {
   /** One per process that shares the store. */
   readonly urls: readonly string[];
   readonly opened: readonly OpenedAggregator[];
-  ask(person: Person, method: string, route: string, body?: object, process?: number): Promise<Answer>;
+  request(person: Person, method: string, route: string, body?: object, process?: number): Promise<Answer>;
   /** Calls the admin API of the simulated cluster. */
   admin(route: string, body: object, cluster?: string): Promise<void>;
   /** Returns the number of DELETE requests that reached the cluster. */
@@ -112,7 +112,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
     store,
     urls,
     opened,
-    async ask(person, method, route, body, process = 0) {
+    async request(person, method, route, body, process = 0) {
       const reply = await fetch(`${urls[process]}${route}`, {
         method,
         headers: { 'x-proxbox-api-key': people[person] },
@@ -149,7 +149,7 @@ function clockAhead(byMs: number): Clock {
 
 /** Enables write access globally and for the given clusters. */
 export async function switchOn(service: IntentService, clusters: readonly string[] = ['lab']): Promise<void> {
-  const { status, text } = await service.ask('mira', 'PATCH', '/intent/settings', {
+  const { status, text } = await service.request('mira', 'PATCH', '/intent/settings', {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: writesPhrase,
     endpoints: clusters.map((cluster) => ({ cluster, allow_writes: true })),

@@ -58,10 +58,10 @@ describe('plans, applies and approvals over real sockets', () => {
   afterEach(() => service.stop());
 
   const plan = async (...diffs: object[]): Promise<PlanReply> =>
-    (await service.ask('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs }))
+    (await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs }))
       .body as unknown as PlanReply;
   const apply = async (runUuid: string, planHash: string | null, ...diffs: object[]): Promise<IntentRun> => {
-    const answer = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+    const answer = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: runUuid,
       diffs,
       ...(planHash === null ? {} : { plan_hash: planHash }),
@@ -70,7 +70,7 @@ describe('plans, applies and approvals over real sockets', () => {
     return answer.body as unknown as IntentRun;
   };
   const request = async (id: number): Promise<DeletionRequest> =>
-    (await service.ask('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
+    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
 
   it('creates and deletes a guest with two people and a complete audit log', async () => {
     const dry = await plan(retag, create, clone, remove);
@@ -107,27 +107,27 @@ describe('plans, applies and approvals over real sockets', () => {
     assert.ok(service.guest(105)?.tags.includes('proxbox-pending-deletion'));
 
     const taskOf = (upid: string): string => `/intent/clusters/lab/tasks/${encodeURIComponent(upid)}/log`;
-    const log = await service.ask('mira', 'GET', taskOf(run.results[2]?.proxmox_upid ?? ''));
+    const log = await service.request('mira', 'GET', taskOf(run.results[2]?.proxmox_upid ?? ''));
     assert.deepEqual([log.status, log.body.state, log.body.exit_status], [200, 'stopped', 'OK'], log.text);
     assert.ok((log.body.lines as unknown as readonly string[]).length > 0);
-    assert.equal((await service.ask('mira', 'GET', taskOf('UPID:pve1/../pve2:0:0:0:x:1:u:'))).status, 422);
+    assert.equal((await service.request('mira', 'GET', taskOf('UPID:pve1/../pve2:0:0:0:x:1:u:'))).status, 422);
     const none = 'UPID:pve1:00000001:00000001:69200000:qmstart:105:root@pam:';
-    assert.deepEqual((await service.ask('mira', 'GET', taskOf(none))).body.reason, 'task_log_unreadable');
+    assert.deepEqual((await service.request('mira', 'GET', taskOf(none))).body.reason, 'task_log_unreadable');
 
     const id = run.results[3]?.deletion_request_id ?? 0;
-    const own = await service.ask('mira', 'POST', `/intent/deletion-requests/${id}/approve`, target);
+    const own = await service.request('mira', 'POST', `/intent/deletion-requests/${id}/approve`, target);
     assert.deepEqual([own.status, own.body.reason], [403, 'self_approval_not_allowed']);
-    const early = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
+    const early = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     assert.equal(early.status, 409);
-    const wrong = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/approve`, {
+    const wrong = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, {
       ...target,
       vmid: 104,
     });
     assert.deepEqual([wrong.status, wrong.body.reason], [409, 'target_mismatch']);
-    const approved = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
+    const approved = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
     assert.deepEqual([approved.status, approved.body.state], [200, 'approved']);
     assert.notEqual(service.guest(105), undefined);
-    const started = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
+    const started = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     assert.equal(started.status, 200, started.text);
     const ended = await eventually(
       () => request(id),
@@ -147,9 +147,9 @@ describe('plans, applies and approvals over real sockets', () => {
       ],
     );
 
-    const { body: verified } = await service.ask('tom', 'GET', '/audit/verify');
+    const { body: verified } = await service.request('tom', 'GET', '/audit/verify');
     assert.equal(verified.intact, true);
-    const { body: journal } = await service.ask('tom', 'GET', '/audit?limit=100');
+    const { body: journal } = await service.request('tom', 'GET', '/audit?limit=100');
     const entries = journal.entries as unknown as { result: string; action: string }[];
     assert.ok(entries.every(({ result }) => result !== 'open'));
   });
@@ -185,20 +185,20 @@ describe('plans, applies and approvals over real sockets', () => {
     await switchOn(service);
     const planned = await plan(retag);
     await apply('other', null, { ...retag, payload: { vmid: 150, node: 'pve1', cores: 8 } });
-    const answer = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+    const answer = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: 'run-1',
       diffs: [retag],
       plan_hash: planned.plan_hash,
     });
     assert.equal(answer.status, 409, answer.text);
-    assert.equal((await service.ask('mira', 'GET', '/intent/runs/run-1')).status, 404);
+    assert.equal((await service.request('mira', 'GET', '/intent/runs/run-1')).status, 404);
   });
 
   it('executes a repeated run only once', async () => {
     await switchOn(service);
     const answers = await Promise.all(
       Array.from({ length: 5 }, () =>
-        service.ask('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: 'run-1', diffs: [create] }),
+        service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: 'run-1', diffs: [create] }),
       ),
     );
     assert.deepEqual(
@@ -207,7 +207,7 @@ describe('plans, applies and approvals over real sockets', () => {
     );
     const log = service.simulator.requests.get('lab');
     assert.equal(log?.counts.byPath['POST /nodes/{node}/qemu'], 1, JSON.stringify(log?.counts.byPath));
-    const other = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+    const other = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: 'run-1',
       diffs: [retag],
     });
@@ -216,7 +216,7 @@ describe('plans, applies and approvals over real sockets', () => {
 
   it('streams the events of a run, and replays them after a reconnect', async () => {
     await switchOn(service);
-    await service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
+    await service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
       run_uuid: 'run-1',
       diffs: [create],
     });
@@ -249,16 +249,16 @@ describe('plans, applies and approvals over real sockets', () => {
 
   const fileAndApprove = async (): Promise<number> => {
     await switchOn(service);
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
     });
     const id = Number(filed.body.id);
-    await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
+    await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
     return id;
   };
   const executed = async (id: number): Promise<DeletionRequest> => {
-    await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
+    await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     return eventually(
       () => request(id),
       ({ state }) => state !== 'executing' && state !== 'approved',
@@ -290,7 +290,7 @@ describe('plans, applies and approvals over real sockets', () => {
       kind: 'qemu',
       payload: { vmid: 105, node: 'pve2', cores: 3 },
     });
-    const answer = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
+    const answer = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     const ended = await eventually(
       () => request(id),
       ({ state }) => state !== 'executing',
@@ -303,7 +303,7 @@ describe('plans, applies and approvals over real sockets', () => {
   it('lets a run be canceled only by a key with the permissions of its changes', async () => {
     await switchOn(service);
     await apply('run-1', null, retag);
-    const made = await service.ask('mira', 'POST', '/auth/keys', {
+    const made = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'intent_create_vm', 'authorize_deletion_request'],
     });
@@ -315,16 +315,16 @@ describe('plans, applies and approvals over real sockets', () => {
     const body = (await reply.json()) as { reason?: string };
     assert.deepEqual([reply.status, body.reason], [403, 'permission_missing']);
     for (const person of ['mira', 'tom'] as const)
-      assert.equal((await service.ask(person, 'POST', route)).body.reason, 'run_ended', person);
+      assert.equal((await service.request(person, 'POST', route)).body.reason, 'run_ended', person);
   });
 
   it('treats a key that the requester issued as the requester', async () => {
     await switchOn(service);
-    const made = await service.ask('mira', 'POST', '/auth/keys', {
+    const made = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'authorize_deletion_request'],
     });
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
     });
@@ -342,7 +342,7 @@ describe('plans, applies and approvals over real sockets', () => {
 
   it('blocks the approval of a guest that changed after the request', async () => {
     await switchOn(service);
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
     });
@@ -352,11 +352,11 @@ describe('plans, applies and approvals over real sockets', () => {
       payload: { vmid: 105, node: 'pve2', name: 'payroll-prod' },
     });
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
-    const compared = await service.ask('tom', 'GET', `${route}/comparison`);
+    const compared = await service.request('tom', 'GET', `${route}/comparison`);
     assert.deepEqual([compared.body.live, compared.body.material], ['changed', true], compared.text);
-    const approved = await service.ask('tom', 'POST', `${route}/approve`, target);
+    const approved = await service.request('tom', 'POST', `${route}/approve`, target);
     assert.deepEqual([approved.status, approved.body.reason], [409, 'guest_changed']);
-    assert.equal((await service.ask('tom', 'POST', `${route}/execute`, target)).status, 409);
+    assert.equal((await service.request('tom', 'POST', `${route}/execute`, target)).status, 409);
     assert.equal(service.destroys(), 0);
     assert.notEqual(service.guest(105), undefined);
   });
@@ -373,7 +373,7 @@ describe('plans, applies and approvals over real sockets', () => {
       messagePattern(changeServiceMessages.templateHasClones, { clones: 161 }),
     );
     const wish = { ...template, cluster: 'lab' };
-    const refused = await service.ask('mira', 'POST', '/intent/deletion-requests', wish);
+    const refused = await service.request('mira', 'POST', '/intent/deletion-requests', wish);
     assert.deepEqual([refused.status, refused.body.reason], [409, 'template_in_use']);
     const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
     const privileges = ['Sys.Audit', 'VM.Audit', 'VM.Allocate', 'VM.Config.Options', 'Datastore.Audit'];
@@ -381,14 +381,14 @@ describe('plans, applies and approvals over real sockets', () => {
       ...{ action: 'set', id, secret },
       permissions: [{ path: '/', privileges }],
     });
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', wish);
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', wish);
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
     for (const step of ['approve', 'execute']) {
-      const taken = await service.ask('tom', 'POST', `${route}/${step}`, template);
+      const taken = await service.request('tom', 'POST', `${route}/${step}`, template);
       assert.equal(taken.status, 200, taken.text);
     }
     const { body } = await eventually(
-      () => service.ask('tom', 'GET', route),
+      () => service.request('tom', 'GET', route),
       ({ body: now }) => now.state !== 'executing',
     );
     assert.equal(body.state, 'approved');
@@ -400,15 +400,15 @@ describe('plans, applies and approvals over real sockets', () => {
 
   it('removes the tag from a guest whose deletion is rejected', async () => {
     await switchOn(service);
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
     });
     assert.ok(service.guest(105)?.tags.includes('proxbox-pending-deletion'));
     const route = `/intent/deletion-requests/${Number(filed.body.id)}/reject`;
-    assert.equal((await service.ask('tom', 'POST', route, {})).status, 422);
-    assert.equal((await service.ask('tom', 'POST', route, { reason: '  ' })).status, 422);
-    const rejected = await service.ask('tom', 'POST', route, { reason: 'auditors still need it' });
+    assert.equal((await service.request('tom', 'POST', route, {})).status, 422);
+    assert.equal((await service.request('tom', 'POST', route, { reason: '  ' })).status, 422);
+    const rejected = await service.request('tom', 'POST', route, { reason: 'auditors still need it' });
     assert.equal(rejected.body.state, 'rejected', rejected.text);
     assert.deepEqual(service.guest(105)?.tags, ['archive']);
   });

@@ -58,7 +58,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
    * Sends a request, restarting the aggregator first if it was killed. Returns `null` if it is killed during the
    * request.
    */
-  const ask = async (person: Person, method: string, route: string, body?: object) => {
+  const send = async (person: Person, method: string, route: string, body?: object) => {
     const url = server?.url ?? (await start());
     try {
       const reply = await fetch(`${url}${route}`, {
@@ -86,7 +86,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
   /** Requests, approves and executes until the request succeeds, and returns how often it had to be created. */
   const walk = async ({ target, wish, isDone }: Walk, killAfterMs: number, isAfterApproval: boolean) => {
     let hasApproval = false;
-    let askedAgain = 0;
+    let repeatedRequests = 0;
     let killedIn = 'nothing';
     let last: DeletionRequest | undefined;
     const walkedFromMs = performance.now();
@@ -102,44 +102,44 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     if (!isAfterApproval) killing = killLater();
     for (let id: number | null = null; ; await pause(20)) {
       if (id === null) {
-        if (hasApproval) askedAgain += 1;
-        const filed = await ask('mira', 'POST', '/intent/deletion-requests', wish);
+        if (hasApproval) repeatedRequests += 1;
+        const filed = await send('mira', 'POST', '/intent/deletion-requests', wish);
         if (filed === null) continue;
         const { deletion_request_id: known, id: made } = JSON.parse(filed.text);
         id = made ?? known ?? null;
         assert.notEqual(id, null, filed.text);
       }
       const route = `/intent/deletion-requests/${id}`;
-      const read = await ask('tom', 'GET', route);
+      const read = await send('tom', 'GET', route);
       if (read?.status !== 200) continue;
       last = JSON.parse(read.text) as DeletionRequest;
       hasApproval ||= last.approved_at !== null;
       if (hasApproval) killing ??= killLater();
       if (last.state === 'succeeded') break;
       if (last.state === 'failed' || last.state === 'rejected') id = null;
-      if (last.state === 'pending') await ask('tom', 'POST', `${route}/approve`, target);
+      if (last.state === 'pending') await send('tom', 'POST', `${route}/approve`, target);
       if (last.state === 'approved' && last.executed_at === null)
-        await ask('mira', 'POST', `${route}/execute`, target);
+        await send('mira', 'POST', `${route}/execute`, target);
     }
     if (killedIn === 'nothing') walkMs = performance.now() - walkedFromMs;
     await killing;
     assert.ok(isDone(), 'the request succeeded, and the guest is not as it says');
-    return { askedAgain, killedIn };
+    return { askedAgain: repeatedRequests, killedIn };
   };
 
   const story = async (next: (round: number) => Promise<Walk>) => {
     const killed: Record<string, number> = {};
-    let askedAgain = 0;
+    let repeatedRequests = 0;
     for (let round = 0; round < kills; round += 1) {
       const result = await walk(await next(round), random.next() * walkMs, round % 4 > 0);
-      askedAgain += result.askedAgain;
+      repeatedRequests += result.askedAgain;
       killed[result.killedIn] = (killed[result.killedIn] ?? 0) + 1;
     }
     if (process.env.PROXBOX_TEST_KILLS !== undefined)
       process.stdout.write(
-        `killed in ${JSON.stringify(killed)}; asked for again after an approval: ${askedAgain}\n`,
+        `killed in ${JSON.stringify(killed)}; asked for again after an approval: ${repeatedRequests}\n`,
       );
-    assert.equal(askedAgain, 0);
+    assert.equal(repeatedRequests, 0);
   };
 
   it('enables write access', async () => {
@@ -148,7 +148,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       netbox_to_proxmox_typed_confirmation: writesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     };
-    const reply = await ask('mira', 'PATCH', '/intent/settings', settings);
+    const reply = await send('mira', 'PATCH', '/intent/settings', settings);
     assert.equal(reply?.status, 200, reply?.text);
   });
 
@@ -159,7 +159,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
         run_uuid: `make-${round}`,
         diffs: [{ op: 'create', kind: 'qemu', payload: { ...guest, kind: undefined, name: `old-${round}` } }],
       };
-      const made = await ask('mira', 'POST', '/intent/apply?cluster=lab', run);
+      const made = await send('mira', 'POST', '/intent/apply?cluster=lab', run);
       assert.ok(guests().has(guest.vmid), made?.text);
       return {
         target: guest,

@@ -30,7 +30,7 @@ describe('migration targets', () => {
   };
   const planned = async (vmid: number): Promise<DrainStep | undefined> => {
     const find = async () => {
-      const { body } = await service.ask('mira', 'GET', '/operate/clusters/lab/nodes/pve1/drain');
+      const { body } = await service.request('mira', 'GET', '/operate/clusters/lab/nodes/pve1/drain');
       return drainPlanSchema.parse(body).steps.find((step) => step.vmid === vmid);
     };
     return eventually(find, (step) => step !== undefined);
@@ -38,7 +38,7 @@ describe('migration targets', () => {
   const allowed = async (vmid: number): Promise<string[]> => {
     const route = `/operate/clusters/lab/guests/${vmid}/choices/migrate/target`;
     const { body } = await eventually(
-      () => service.ask('mira', 'GET', route),
+      () => service.request('mira', 'GET', route),
       ({ status }) => status === 200,
     );
     const { obstacle, choices } = optionChoicesSchema.parse(body);
@@ -51,7 +51,7 @@ describe('migration targets', () => {
   };
   const migrate = async (vmid: number, target: string) => {
     const order = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
-    await service.ask('mira', 'POST', order.route, order.body);
+    await service.request('mira', 'POST', order.route, order.body);
     const ends = await eventually(order.ends, (found) => found !== null);
     return [ends?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
   };

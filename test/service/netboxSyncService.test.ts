@@ -130,7 +130,7 @@ describe('a guest that an intent document changes', () => {
         kind: 'qemu',
         payload: { vmid: 150, node: 'pve1', cores: 4, tags: ['lab', 'web'] },
       };
-      const { body, status, text } = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+      const { body, status, text } = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
         run_uuid: 'run-1',
         diffs: [change],
       });
@@ -159,7 +159,7 @@ describe('a guest that an intent document changes', () => {
         (await netbox.all(vms)).find(({ name }) => /^(scratch|renamed)$/.test(String(name)));
       await eventually(machine, (row) => row !== undefined);
       const payload = { vmid: 150, node: 'pve1', name: 'renamed' };
-      const { body, text } = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+      const { body, text } = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
         run_uuid: 'run-1',
         diffs: [{ op: 'update', kind: 'qemu', payload }],
       });

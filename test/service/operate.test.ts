@@ -35,14 +35,14 @@ describe('guest and node operations on a simulated cluster', () => {
     return found;
   };
   const begin = (steps: readonly object[], runUuid: string = randomUUID(), rest: object = {}) =>
-    service.ask('mira', 'POST', '/operate', { run_uuid: runUuid, cluster: 'lab', steps, ...rest });
+    service.request('mira', 'POST', '/operate', { run_uuid: runUuid, cluster: 'lab', steps, ...rest });
   /** Starts a run and waits for it to finish. */
   const runOf = async (steps: readonly object[], rest: object = {}): Promise<IntentRun> => {
     const begun = await begin(steps, randomUUID(), rest);
     assert.equal(begun.status, 202, begun.text);
     const { run_uuid: uuid } = begun.body as unknown as IntentRun;
     return eventually(
-      async () => (await service.ask('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
+      async () => (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
       ({ state }) => state === 'done',
     );
   };
@@ -54,9 +54,9 @@ describe('guest and node operations on a simulated cluster', () => {
   };
   /** Lists the choices of an option such as "migrate/target" for a guest. */
   const choicesFor = async (vmid: number, option: string): Promise<OptionChoices['choices']> => {
-    const asked = await service.ask('mira', 'GET', `/operate/clusters/lab/guests/${vmid}/choices/${option}`);
-    assert.equal(asked.status, 200, asked.text);
-    return (asked.body as unknown as OptionChoices).choices;
+    const requested = await service.request('mira', 'GET', `/operate/clusters/lab/guests/${vmid}/choices/${option}`);
+    assert.equal(requested.status, 200, requested.text);
+    return (requested.body as unknown as OptionChoices).choices;
   };
   /** Returns a running guest that HA does not manage. */
   const plainGuest = () => {
@@ -165,7 +165,7 @@ describe('guest and node operations on a simulated cluster', () => {
     pending.set('memory', '9999');
     pending.set('cores', '7');
     const path = `/fleet/clusters/lab/guests/${vmid}?timeframe=hour`;
-    const reported = (await service.ask('mira', 'GET', path)).body as unknown as GuestDetail;
+    const reported = (await service.request('mira', 'GET', path)).body as unknown as GuestDetail;
     assert.equal(reported.config?.memory, memory);
     assert.deepEqual(reported.pending?.map(({ key, now, next }) => [key, now, next]).sort(), [
       ['cores', cores ?? null, '7'],
@@ -264,9 +264,9 @@ describe('guest and node operations on a simulated cluster', () => {
 
   it('drains a node by migrating all movable guests, two at a time', async () => {
     const node = cluster().store.guestNodes.get(103) ?? '';
-    const asked = await service.ask('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
-    assert.equal(asked.status, 200, asked.text);
-    const { steps } = asked.body as unknown as DrainPlan;
+    const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
+    assert.equal(requested.status, 200, requested.text);
+    const { steps } = requested.body as unknown as DrainPlan;
     assert.ok(steps.length > 2);
     const run = await runOf(
       steps
@@ -337,19 +337,19 @@ describe('guest and node operations on a simulated cluster', () => {
   it('serves the proxbox-api operation routes, once per Idempotency-Key', async () => {
     const { vmid, type } = plainGuest();
     const url = `/proxmox/${type}/${vmid}`;
-    const ask = (verb: string, body: object = {}, key: string = randomUUID()) =>
+    const send = (verb: string, body: object = {}, key: string = randomUUID()) =>
       fetch(`${service.urls[0]}${url}/${verb}?endpoint_id=1`, {
         method: 'POST',
         headers: { 'x-proxbox-api-key': people.mira, 'idempotency-key': key },
         body: JSON.stringify(body),
       });
-    const running = (await (await ask('start')).json()) as DispatchedVerb;
+    const running = (await (await send('start')).json()) as DispatchedVerb;
     assert.deepEqual([running.result, running.proxmox_task_upid], ['already_running', null]);
     const node = cluster().store.guestNodes.get(vmid);
     const target = [...cluster().nodes.keys()].find((name) => name !== node);
     const [first, second] = await Promise.all([
-      ask('migrate', { target, online: true }, 'click'),
-      ask('migrate', { target, online: true }, 'click'),
+      send('migrate', { target, online: true }, 'click'),
+      send('migrate', { target, online: true }, 'click'),
     ]);
     assert.deepEqual([first.status, second.status], [202, 202]);
     const [one, two] = (await Promise.all([first.json(), second.json()])) as DispatchedVerb[];
@@ -361,27 +361,27 @@ describe('guest and node operations on a simulated cluster', () => {
     const taken: unknown[] = [];
     const begunS = Math.floor(Date.now() / 1_000);
     for (const _click of [1, 2]) {
-      const answer = await ask('snapshot', {}, 'second click');
+      const answer = await send('snapshot', {}, 'second click');
       assert.equal(answer.status, 200);
       taken.push(((await answer.json()) as DispatchedVerb).proxmox_task_upid);
       // The default snapshot name changes every second.
       await eventually(
         async () => {
-          await service.ask('mira', 'GET', '/health');
+          await service.request('mira', 'GET', '/health');
           return Math.floor(Date.now() / 1_000);
         },
         (second) => second > begunS,
       );
     }
     assert.equal(taken[0], taken[1]);
-    const nowhere = await ask('migrate', { target: 'pve9' });
+    const nowhere = await send('migrate', { target: 'pve9' });
     assert.equal(nowhere.status, 400);
     const { reason, preflight } = (await nowhere.json()) as { reason: string; preflight: object };
     assert.equal(reason, 'target_not_allowed');
     // Containers and VMs use different spellings.
     assert.match(Object.keys(preflight).join(' '), /local_disks|allowed.nodes/);
-    await service.ask('mira', 'PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
-    const closed = await ask('start');
+    await service.request('mira', 'PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
+    const closed = await send('start');
     await switchOn(service);
     assert.deepEqual(
       [closed.status, ((await closed.json()) as { reason: string }).reason],

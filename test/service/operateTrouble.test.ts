@@ -33,10 +33,10 @@ describe('guest operations under adverse conditions', () => {
     return found;
   };
   const read = async (uuid: string): Promise<IntentRun> =>
-    (await service.ask('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
+    (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
   const begin = async (steps: readonly object[], person: Person = 'mira') => {
     const uuid = randomUUID();
-    const begun = await service.ask(person, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
+    const begun = await service.request(person, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
     assert.equal(begun.status, 202, begun.text);
     return { uuid, results: async () => (await read(uuid)).results };
   };
@@ -135,7 +135,7 @@ describe('guest operations under adverse conditions', () => {
       { verb: 'shutdown', vmid: 250 },
     ]);
     await eventually(results, ([first]) => first?.status === 'running' && first.proxmox_upid !== null);
-    assert.equal((await service.ask('mira', 'POST', `/intent/runs/${uuid}/cancel`)).status, 200);
+    assert.equal((await service.request('mira', 'POST', `/intent/runs/${uuid}/cancel`)).status, 200);
     assert.deepEqual((await only({ verb: 'stop', vmid: 251 })).message, guestOperationMessages.stopped());
     const run = await endOf(uuid);
     const [first, second] = run.results;

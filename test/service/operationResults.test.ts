@@ -43,7 +43,7 @@ describe('the result of an operation', () => {
       .reduce((sum, [, count]) => sum + count, 0);
   const begin = async (steps: readonly object[], more: object = {}) => {
     const uuid = randomUUID();
-    const begun = await service.ask('mira', 'POST', '/operate', {
+    const begun = await service.request('mira', 'POST', '/operate', {
       run_uuid: uuid,
       cluster: 'prod',
       steps,
@@ -51,7 +51,7 @@ describe('the result of an operation', () => {
     });
     assert.equal(begun.status, 202, begun.text);
     const read = async () =>
-      (await service.ask('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
+      (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
     return {
       uuid,
       hasTask: () => eventually(read, ({ results }) => results[0]?.proxmox_upid != null),
@@ -67,7 +67,7 @@ describe('the result of an operation', () => {
     const before = writes();
     const { status, reason, message } = await only(step);
     assert.deepEqual([status, writes()], ['failed', before], String(message));
-    const checked = await service.ask('mira', 'POST', '/operate/check', {
+    const checked = await service.request('mira', 'POST', '/operate/check', {
       cluster: 'prod',
       steps: [{ options: {}, ...step }],
     });
@@ -141,7 +141,7 @@ describe('the result of an operation', () => {
     await admin('/tasks/fault', { kind: 'slow', type: 'qmigrate', vmid, factor: 10_000 });
     const run = await begin([{ verb: 'migrate', vmid, options: { target: 'px-02' } }]);
     await run.hasTask();
-    await service.ask('mira', 'POST', `/intent/runs/${run.uuid}/cancel`);
+    await service.request('mira', 'POST', `/intent/runs/${run.uuid}/cancel`);
     assert.equal((await run.results())[0]?.status, 'cancelled');
     assert.equal(world().store.guestNodes.get(vmid), 'px-01');
   });
@@ -168,7 +168,7 @@ describe('the result of an operation', () => {
     const [free, locked] = [guest(), guest()];
     locked.lock = 'backup';
     const steps = [free, locked].map(({ vmid }) => ({ verb: 'migrate', vmid }));
-    const { body } = await service.ask('mira', 'POST', '/operate/check', { cluster: 'prod', steps });
+    const { body } = await service.request('mira', 'POST', '/operate/check', { cluster: 'prod', steps });
     assert.deepEqual(
       (body.results as unknown as StepCheck[]).map(({ reason }) => reason),
       [null, 'guest_locked'],

@@ -68,7 +68,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     startedMs = Date.now();
     ({ child, url } = await startKillable(folder));
   };
-  const ask: IntentService['ask'] = async (person, method, route, body): Promise<Answer> => {
+  const send: IntentService['request'] = async (person, method, route, body): Promise<Answer> => {
     const reply = await fetch(`${url}${route}`, {
       method,
       headers: { 'x-proxbox-api-key': people[person] },
@@ -89,7 +89,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     });
     writeFileSync(path.join(folder, 'config.json'), JSON.stringify(config));
     await start();
-    await switchOn({ ask } as IntentService);
+    await switchOn({ request: send } as IntentService);
   });
   after(async () => {
     child.kill('SIGKILL');
@@ -191,7 +191,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
 
   it(`repeats nothing, loses nothing and reports correctly in ${kills} kills`, async function () {
     this.timeout(60_000 + kills * 30_000);
-    const sent = sentForGuests({ simulator, ask });
+    const sent = sentForGuests({ simulator, request: send });
     const { world, workers } = simulator.world.cluster('lab');
     const wrong: string[] = [];
     let vmid = 3_000;
@@ -205,7 +205,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       assert.ok(first);
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
       const order =
-        own.length === 1 ? first.sent.order(first.vmid) : runOf({ simulator, ask }, steps, { atOnce: 2 });
+        own.length === 1 ? first.sent.order(first.vmid) : runOf({ simulator, request: send }, steps, { atOnce: 2 });
       const judged = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
       return { name, order, parts: judged, maxTasks: 1 };
     };
@@ -230,7 +230,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const parts = names.map((name): Part => ({ vmid, truth: () => (exists(name) ? 'wanted' : 'before') }));
       return {
         name: `${verb} twice on one ${type} guest`,
-        order: runOf({ simulator, ask }, steps),
+        order: runOf({ simulator, request: send }, steps),
         parts,
         maxTasks: 2,
       };
@@ -265,7 +265,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const most = what === 'writes' ? 1 : mostRequests;
       const requests = random.between(1, most * (kind === 0 ? 3 : parts.length));
       const died = killAfter(requests, what, random.between(0, 20));
-      const answer = ask(order.person, 'POST', order.route, order.body).then(
+      const answer = send(order.person, 'POST', order.route, order.body).then(
         ({ status }) => status,
         () => null,
       );
@@ -286,7 +286,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       endLeases();
       await start();
       // Retry after a lost response, as the extension does.
-      if ((await answer) === null) await ask(order.person, 'POST', order.route, order.body);
+      if ((await answer) === null) await send(order.person, 'POST', order.route, order.body);
       let ends: readonly Reported[] | null = null;
       for (let look = 0; ends === null && look < 1_200; look += 1) {
         ends = await order.ends();
@@ -328,9 +328,9 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     }
     if (process.env.PROXBOX_RANDOM_KILLS !== undefined)
       process.stdout.write(`${JSON.stringify({ kills, ...counts, wrong: wrong.length })}\n`);
-    const { body } = await ask('tom', 'GET', '/audit/verify');
+    const { body } = await send('tom', 'GET', '/audit/verify');
     assert.equal(body.intact, true);
     assert.deepEqual(wrong, []);
-    assert.equal(worldOf({ simulator, ask }, 'lab').quorate, true);
+    assert.equal(worldOf({ simulator, request: send }, 'lab').quorate, true);
   });
 });

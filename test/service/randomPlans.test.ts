@@ -77,7 +77,7 @@ describe('a change that a plan permits', () => {
         const { op, kind, reason, ...payload } = made.next(1_000 + seed * 10 + index);
         return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };
       });
-      const answer = await service.ask('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
+      const answer = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
       if (answer.status === 400 || answer.status === 422) continue;
       const plan = answer.body as unknown as PlanReply;
       const open = diffs.filter((_, index) => {
@@ -87,7 +87,7 @@ describe('a change that a plan permits', () => {
       if (open.length === 0) continue;
       permitted += open.length;
       const run = (
-        await service.ask('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: `r-${seed}`, diffs: open })
+        await service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: `r-${seed}`, diffs: open })
       ).body as unknown as IntentRun;
       for (const [index, item] of run.results.entries())
         if (!['succeeded', 'skipped', 'delete-pending-approval'].includes(item.status))

@@ -43,7 +43,7 @@ describe('drains on two aggregators that share a store', () => {
   const once = (uuid: string, isSo: (run: IntentRun) => boolean): Promise<IntentRun> =>
     eventually(
       async () =>
-        runSchema.parse((await service.ask('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body),
+        runSchema.parse((await service.request('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body),
       isSo,
     );
   const ended = (uuid: string) => once(uuid, ({ state }) => state === 'done');
@@ -59,7 +59,7 @@ describe('drains on two aggregators that share a store', () => {
         [...cluster.tasks.all].filter(({ id, type }) => id === String(vmid) && type === 'qmigrate').length,
     );
   const newKey = async (actor: string, permissions: string[]) => {
-    const { body } = await service.ask('mira', 'POST', '/auth/keys', {
+    const { body } = await service.request('mira', 'POST', '/auth/keys', {
       actor,
       permissions: ['view', ...permissions],
     });
@@ -110,7 +110,7 @@ describe('drains on two aggregators that share a store', () => {
   it('waits while write access is disabled, and continues when it is enabled', async () => {
     const uuid = await interruptedDrain();
     const allow = (allow_writes: boolean) =>
-      service.ask('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);
+      service.request('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);
     await allow(false);
     await takeOver();
     await held(uuid);
@@ -136,7 +136,7 @@ describe('drains on two aggregators that share a store', () => {
   it('sends nothing more when the key was revoked during the interruption', async () => {
     const { key, id } = await newKey('ann', ['operate_guests']);
     const uuid = await interruptedDrain(key);
-    assert.ok((await service.ask('mira', 'DELETE', `/auth/keys/${id}`, undefined, 1)).status < 300);
+    assert.ok((await service.request('mira', 'DELETE', `/auth/keys/${id}`, undefined, 1)).status < 300);
     await takeOver();
     const { results } = await ended(uuid);
     assert.deepEqual(

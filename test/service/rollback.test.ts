@@ -29,32 +29,32 @@ describe('rolling back a snapshot with two people', () => {
     assert.ok(found);
     return found;
   };
-  const ask = (person: 'mira' | 'tom', method: string, route: string, body?: object) =>
-    service.ask(person, method, `/intent/deletion-requests${route}`, body);
+  const send = (person: 'mira' | 'tom', method: string, route: string, body?: object) =>
+    service.request(person, method, `/intent/deletion-requests${route}`, body);
   const request = async (id: number) =>
-    (await ask('tom', 'GET', `/${id}`)).body as unknown as DeletionRequest;
+    (await send('tom', 'GET', `/${id}`)).body as unknown as DeletionRequest;
   const ended = (id: number) =>
     eventually(
       () => request(id),
       ({ state }) => state === 'succeeded' || state === 'failed',
     );
   const approved = async (): Promise<number> => {
-    const filed = await ask('mira', 'POST', '', wish);
+    const filed = await send('mira', 'POST', '', wish);
     assert.equal(filed.status, 200, filed.text);
     const { id } = filed.body as unknown as DeletionRequest;
-    const decided = await ask('tom', 'POST', `/${id}/approve`, target);
+    const decided = await send('tom', 'POST', `/${id}/approve`, target);
     assert.equal(decided.status, 200, decided.text);
     return id;
   };
 
   it('rolls the guest back after approval, and starts it again', async () => {
     world().config.set('cores', '16');
-    const filed = (await ask('mira', 'POST', '', wish)).body as unknown as DeletionRequest;
+    const filed = (await send('mira', 'POST', '', wish)).body as unknown as DeletionRequest;
     assert.deepEqual(
       [filed.action, filed.snapshot?.name, filed.snapshot?.description, filed.state],
       ['rollback', 'before-upgrade', 'PostgreSQL 16 to 17', 'pending'],
     );
-    const compared = (await ask('tom', 'GET', `/${filed.id}/comparison`))
+    const compared = (await send('tom', 'GET', `/${filed.id}/comparison`))
       .body as unknown as DeletionComparison;
     assert.deepEqual(
       compared.along?.map(({ subject, message }) => [subject, message]),
@@ -64,10 +64,10 @@ describe('rolling back a snapshot with two people', () => {
         ['setting', 'cores: 16 becomes 4.'],
       ],
     );
-    assert.equal((await ask('mira', 'POST', `/${filed.id}/approve`, target)).status, 403, 'one person');
-    assert.equal((await ask('tom', 'POST', `/${filed.id}/approve`, guest)).status, 409, 'a deletion');
-    assert.equal((await ask('tom', 'POST', `/${filed.id}/approve`, target)).status, 200);
-    const executed = await ask('tom', 'POST', `/${filed.id}/execute`, target);
+    assert.equal((await send('mira', 'POST', `/${filed.id}/approve`, target)).status, 403, 'one person');
+    assert.equal((await send('tom', 'POST', `/${filed.id}/approve`, guest)).status, 409, 'a deletion');
+    assert.equal((await send('tom', 'POST', `/${filed.id}/approve`, target)).status, 200);
+    const executed = await send('tom', 'POST', `/${filed.id}/execute`, target);
     assert.match(executed.text, /:qmrollback:103:/);
     const { outcome, error } = await ended(filed.id);
     assert.deepEqual([outcome, error], ['done', null]);
@@ -77,9 +77,9 @@ describe('rolling back a snapshot with two people', () => {
   });
 
   it('is not listed for clients that know only deletions', async () => {
-    await ask('mira', 'POST', '', wish);
+    await send('mira', 'POST', '', wish);
     const listed = async (query: string) => {
-      const { requests } = (await ask('tom', 'GET', query)).body as unknown as {
+      const { requests } = (await send('tom', 'GET', query)).body as unknown as {
         requests: DeletionRequest[];
       };
       return requests.length;
@@ -91,7 +91,7 @@ describe('rolling back a snapshot with two people', () => {
   });
 
   it('is rejected for a missing or recreated snapshot, and conflicts with a deletion request', async () => {
-    const missing = await ask('mira', 'POST', '', { ...wish, snapshot: 'yesterday' });
+    const missing = await send('mira', 'POST', '', { ...wish, snapshot: 'yesterday' });
     assert.match(
       missing.text,
       messagePattern(approvedActionMessages.snapshotMissing, {
@@ -100,16 +100,16 @@ describe('rolling back a snapshot with two people', () => {
         cluster: 'lab',
       }),
     );
-    assert.equal((await ask('mira', 'POST', '', { ...wish, snapshot: undefined })).status, 422);
+    assert.equal((await send('mira', 'POST', '', { ...wish, snapshot: undefined })).status, 422);
     const id = await approved();
     assert.match(
-      (await ask('mira', 'POST', '', { ...guest, cluster: 'lab' })).text,
+      (await send('mira', 'POST', '', { ...guest, cluster: 'lab' })).text,
       messagePattern(approvalRequestMessages.alreadyRequested, { action: approvedActionMessages.rollback() }),
     );
     const old = world().snapshots.get('before-upgrade');
     assert.ok(old);
     world().snapshots.set('before-upgrade', { ...old, takenAtS: old.takenAtS + 60 });
-    const executed = await ask('tom', 'POST', `/${id}/execute`, target);
+    const executed = await send('tom', 'POST', `/${id}/execute`, target);
     assert.equal(executed.status, 409);
     assert.match(
       executed.text,
@@ -126,7 +126,7 @@ describe('rolling back a snapshot with two people', () => {
     for (const [index, name] of ['older', 'newer'].entries())
       keepSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
     const about = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
-    const refused = await ask('mira', 'POST', '', { ...about, snapshot: 'older' });
+    const refused = await send('mira', 'POST', '', { ...about, snapshot: 'older' });
     assert.match(
       refused.text,
       patternSequence(
@@ -138,13 +138,13 @@ describe('rolling back a snapshot with two people', () => {
         }),
       ),
     );
-    assert.equal((await ask('mira', 'POST', '', { ...about, snapshot: 'newer' })).status, 200);
+    assert.equal((await send('mira', 'POST', '', { ...about, snapshot: 'newer' })).status, 200);
   });
 
   it('reports the state of the guest after a failed task', async () => {
     const id = await approved();
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmrollback', error: 'rbd error: timed out' });
-    await ask('tom', 'POST', `/${id}/execute`, target);
+    await send('tom', 'POST', `/${id}/execute`, target);
     const { state, outcome, error } = await ended(id);
     assert.deepEqual([state, outcome], ['failed', 'partly_done']);
     assert.match(
@@ -172,10 +172,10 @@ describe('rolling back a snapshot with two people', () => {
     keepSnapshot(found, 'good', { takenAtS: 1_700_000_000, description: '', withMemory });
     if (isOff) stopGuest(found);
     const about = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
-    const filed = await ask('mira', 'POST', '', { ...about, cluster: 'lab' });
+    const filed = await send('mira', 'POST', '', { ...about, cluster: 'lab' });
     const { id } = filed.body as unknown as DeletionRequest;
     for (const step of ['approve', 'execute']) {
-      const taken = await ask('tom', 'POST', `/${id}/${step}`, about);
+      const taken = await send('tom', 'POST', `/${id}/${step}`, about);
       assert.equal(taken.status, 200, taken.text);
     }
     const { state, outcome, warning } = await ended(id);
@@ -230,7 +230,7 @@ describe('rolling back a snapshot with two people', () => {
   it('cannot be requested when the token lacks the privilege', async () => {
     await grant('VM.Allocate');
     assert.match(
-      (await ask('mira', 'POST', '', wish)).text,
+      (await send('mira', 'POST', '', wish)).text,
       patternSequence(
         messagePattern(preflightMessages.privilegeMissing, {
           privileges: 'VM.Snapshot or VM.Snapshot.Rollback',
@@ -245,7 +245,7 @@ describe('rolling back a snapshot with two people', () => {
     const id = await approved();
     const error = 'Permission check failed (/vms/103, VM.PowerMgmt)';
     await service.admin('/tasks/fault', { kind: 'refuse', status: 403, vmid: 103, error });
-    const executed = await ask('tom', 'POST', `/${id}/execute`, target);
+    const executed = await send('tom', 'POST', `/${id}/execute`, target);
     assert.match(
       executed.text,
       messagePattern(approvalRequestMessages.executionFailed, {
@@ -259,7 +259,7 @@ describe('rolling back a snapshot with two people', () => {
   it('recovers a rollback whose response was lost without sending it again', async () => {
     const id = await approved();
     await service.admin('/fault', { kind: 'lostReply', path: '/nodes/pve1/qemu/103/snapshot' });
-    await ask('tom', 'POST', `/${id}/execute`, target);
+    await send('tom', 'POST', `/${id}/execute`, target);
     const { outcome } = await ended(id);
     assert.equal(outcome, 'done');
     const { counts } = service.simulator.requests.get('lab') ?? {};

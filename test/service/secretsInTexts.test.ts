@@ -31,7 +31,7 @@ describe('secrets in texts from Proxmox', function () {
     lab().tasks.finish(task, Date.now(), `command 'tool --password ${secret}' failed: exit code 1`);
     upid = task.upid;
     await switchOn(service);
-    await service.ask('mira', 'POST', '/fleet/refresh');
+    await service.request('mira', 'POST', '/fleet/refresh');
   });
   after(async () => {
     await service.stop();
@@ -40,15 +40,15 @@ describe('secrets in texts from Proxmox', function () {
 
   const operate = async (step: object) => {
     const uuid = randomUUID();
-    await service.ask('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
+    await service.request('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
     await service.opened[0]?.runsEnded();
-    const { results } = (await service.ask('mira', 'GET', `/intent/runs/${uuid}`))
+    const { results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
       .body as unknown as IntentRun;
     return [results[0]?.status, results[0]?.reason];
   };
   const update = async (payload: object) => {
     const diffs = [{ op: 'update', kind: 'qemu', payload: { vmid: 103, ...payload } }];
-    const { body, text } = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+    const { body, text } = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: randomUUID(),
       diffs,
     });
@@ -65,7 +65,7 @@ describe('secrets in texts from Proxmox', function () {
       action: 'rollback',
       snapshot: 'nightly',
     };
-    const { id } = (await service.ask('mira', 'POST', '/intent/deletion-requests', request)).body;
+    const { id } = (await service.request('mira', 'POST', '/intent/deletion-requests', request)).body;
     for (const route of [
       '/fleet',
       '/fleet/clusters/lab/guests/103',
@@ -78,19 +78,19 @@ describe('secrets in texts from Proxmox', function () {
       `/intent/clusters/lab/tasks/${encodeURIComponent(upid)}/log`,
       '/netbox/difference',
     ]) {
-      const { text } = await service.ask('tom', 'GET', route);
+      const { text } = await service.request('tom', 'GET', route);
       assert.ok(!text.includes(secret), route);
       assert.ok(text.includes('[redacted]'), `${route}: ${text.slice(0, 300)}`);
     }
     const stored = await service.opened[0]?.writeSide?.store.deletions.find(Number(id));
     assert.equal(JSON.stringify(stored).includes(secret), false);
-    await service.ask('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
+    await service.request('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
       reason: 'end of the test',
     });
   });
 
   it('survive when a client sends an HA comment back unchanged', async () => {
-    const fleet = (await service.ask('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot;
+    const fleet = (await service.request('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot;
     const shown = fleet.groups.find(({ name }) => name === 'dongle')?.comment;
     const nodes = [{ name: 'pve3' }, { name: 'pve2' }];
     for (const step of [

@@ -29,7 +29,7 @@ export interface Order {
 }
 
 /** The parts of the test service that the cases use. */
-export type Asked = Pick<IntentService, 'simulator' | 'ask'>;
+export type ServiceClient = Pick<IntentService, 'simulator' | 'request'>;
 
 /** A test case for one kind of call to Proxmox. */
 export interface Sent {
@@ -59,7 +59,7 @@ const to = 'pve2';
 const gone = { status: '', lock: null } as const;
 
 /** Returns a case for every kind of call that targets one guest, by description. */
-export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
+export function sentForGuests(service: ServiceClient): Readonly<Record<string, Sent>> {
   const cluster = worldOf(service, 'lab');
   const world = (vmid: number): GuestWorld | undefined => cluster.guests.get(vmid);
   const known = (vmid: number): GuestWorld => {
@@ -220,13 +220,13 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
         if ('action' in wish) known(vmid).config.set('cores', '7');
-        const asked = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+        const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
           ...target(vmid),
           cluster: 'lab',
         });
-        assert.equal(asked.status, 200, asked.text);
-        const path = `/intent/deletion-requests/${(asked.body as unknown as DeletionRequest).id}`;
-        assert.equal((await service.ask('tom', 'POST', `${path}/approve`, target(vmid))).status, 200);
+        assert.equal(requested.status, 200, requested.text);
+        const path = `/intent/deletion-requests/${(requested.body as unknown as DeletionRequest).id}`;
+        assert.equal((await service.request('tom', 'POST', `${path}/approve`, target(vmid))).status, 200);
         requests.set(vmid, path);
       },
       order(vmid) {
@@ -236,7 +236,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
           route: `${path}/execute`,
           body: target(vmid),
           async ends() {
-            const request = (await service.ask('tom', 'GET', path)).body as unknown as DeletionRequest;
+            const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
             const { state, outcome, error, warning } = request;
             // A request that Proxmox rejected can be executed again.
             if (state === 'approved' && error !== null && request.executed_at === null)
@@ -380,7 +380,7 @@ export function sentForGuests(service: Asked): Readonly<Record<string, Sent>> {
 }
 
 /** Returns the cases for guests that HA manages or is about to manage. */
-function sentForHa(service: Asked, put: PutGuest): Readonly<Record<string, Sent>> {
+function sentForHa(service: ServiceClient, put: PutGuest): Readonly<Record<string, Sent>> {
   const { guests, store } = worldOf(service, 'lab');
   const entry = (vmid: number) => store.resources.get(`vm:${vmid}`);
   const sent = (
@@ -431,13 +431,13 @@ function sentForHa(service: Asked, put: PutGuest): Readonly<Record<string, Sent>
   };
 }
 
-export function worldOf(service: Asked, name: string): ClusterWorld {
+export function worldOf(service: ServiceClient, name: string): ClusterWorld {
   return service.simulator.world.cluster(name).world;
 }
 
 /** Returns a request that runs these steps with the given concurrency. */
 export function runOf(
-  service: Asked,
+  service: ServiceClient,
   steps: readonly OperateStep[],
   { cluster = 'lab', atOnce = 1 }: { readonly cluster?: string; readonly atOnce?: number } = {},
 ): Order {
@@ -451,7 +451,7 @@ export function runOf(
 }
 
 /** Returns a request that applies a document with one change. */
-export function applied(service: Asked, diff: object): Order {
+export function applied(service: ServiceClient, diff: object): Order {
   const uuid = randomUUID();
   return {
     person: 'mira',
@@ -461,8 +461,8 @@ export function applied(service: Asked, diff: object): Order {
   };
 }
 
-async function endsOfRun(service: Asked, uuid: string): Promise<readonly Reported[] | null> {
-  const { state, results } = (await service.ask('mira', 'GET', `/intent/runs/${uuid}`))
+async function endsOfRun(service: ServiceClient, uuid: string): Promise<readonly Reported[] | null> {
+  const { state, results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
     .body as unknown as IntentRun;
   return state === 'done' ? results : null;
 }

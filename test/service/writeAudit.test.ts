@@ -87,7 +87,7 @@ class WriteTour {
     const beginSlowly = async (type: string, step: OperateStep & { vmid: number }): Promise<string> => {
       await this.#service.admin('/tasks/fault', { kind: 'slow', type, vmid: step.vmid, factor: 10_000 });
       const uuid = randomUUID();
-      await this.#service.ask('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
+      await this.#service.request('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
       await until(() => hasTask(type, step.vmid));
       return uuid;
     };
@@ -99,7 +99,7 @@ class WriteTour {
       vmid: this.#put({}),
       options: { storage: 'nas' },
     });
-    await this.#service.ask('mira', 'POST', `/intent/runs/${uuid}/cancel`);
+    await this.#service.request('mira', 'POST', `/intent/runs/${uuid}/cancel`);
     await until(() => this.received.some(({ template }) => template.endsWith('/tasks/{upid}')));
   }
 
@@ -136,7 +136,7 @@ class WriteTour {
     putGuest(prod, { vmid: 700, node, storage: 'local', serial: true });
     putGuest(prod, { vmid: 701, node, storage: 'local', type: 'lxc' });
     for (const target of [{ vmid: 700 }, { vmid: 700, display: 'terminal' }, { vmid: 701 }, { node }]) {
-      const { status, text } = await this.#service.ask('mira', 'POST', '/consoles', {
+      const { status, text } = await this.#service.request('mira', 'POST', '/consoles', {
         cluster: 'prod',
         ...target,
       });
@@ -160,7 +160,7 @@ class WriteTour {
   }
 
   async #complete(order: Order, name: string): Promise<void> {
-    const { status, text } = await this.#service.ask(order.person, 'POST', order.route, order.body);
+    const { status, text } = await this.#service.request(order.person, 'POST', order.route, order.body);
     assert.ok(status < 300, `${name}: ${text}`);
     const results = await eventually(order.ends, (ends) => ends !== null);
     for (const result of results ?? [])

@@ -36,7 +36,7 @@ describe('a restart of PostgreSQL', () => {
     let isOver = false;
     const clients = [0, 1, 0, 1].map(async (process) => {
       while (!isOver) {
-        const { status, text } = await service.ask(
+        const { status, text } = await service.request(
           'mira',
           'GET',
           '/intent/deletion-requests',
@@ -57,7 +57,7 @@ describe('a restart of PostgreSQL', () => {
     it(`(${how}) returns 503 until it recovers, and logs the outage once`, async () => {
       const end = readAllTheTime();
       await postgres.down(how);
-      const refused = await service.ask('mira', 'PATCH', '/intent/settings', {
+      const refused = await service.request('mira', 'PATCH', '/intent/settings', {
         intent_deletion_request_ttl_days: 8,
       });
       assert.equal(refused.status, 503);
@@ -76,7 +76,7 @@ describe('a restart of PostgreSQL', () => {
         ...Array(2).fill(`info: ${storeMessages.logRecovered()}`),
       ]);
       for (const process of [0, 1])
-        assert.equal((await service.ask('mira', 'GET', '/audit/verify', undefined, process)).status, 200);
+        assert.equal((await service.request('mira', 'GET', '/audit/verify', undefined, process)).status, 200);
     });
 
   it('does not interrupt a run', async () => {
@@ -85,7 +85,7 @@ describe('a restart of PostgreSQL', () => {
       kind: 'qemu',
       payload: { vmid: 160 + index, node: 'pve1', name: `web-${index}`, cores: 1, memory_mib: 512 },
     }));
-    const begun = await service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
+    const begun = await service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
       run_uuid: 'run-1',
       diffs,
     });
@@ -93,7 +93,7 @@ describe('a restart of PostgreSQL', () => {
     await waitUntil(
       'the first change to end',
       async () => {
-        const { body } = await service.ask('mira', 'GET', '/intent/runs/run-1');
+        const { body } = await service.request('mira', 'GET', '/intent/runs/run-1');
         return (body.results as unknown as { status: string }[])[0]?.status === 'succeeded';
       },
       20_000,
@@ -104,7 +104,7 @@ describe('a restart of PostgreSQL', () => {
     const run = await waitUntil(
       'the run to end',
       async () => {
-        const { body } = await service.ask('mira', 'GET', '/intent/runs/run-1');
+        const { body } = await service.request('mira', 'GET', '/intent/runs/run-1');
         return body.ended_at === null ? null : body;
       },
       30_000,
@@ -113,7 +113,7 @@ describe('a restart of PostgreSQL', () => {
       (run.results as unknown as { status: string }[]).map(({ status }) => status),
       diffs.map(() => 'succeeded'),
     );
-    assert.equal((await service.ask('mira', 'GET', '/audit/verify')).body.intact, true);
-    assert.deepEqual((await service.ask('mira', 'GET', '/audit?result=open')).body.entries, []);
+    assert.equal((await service.request('mira', 'GET', '/audit/verify')).body.intact, true);
+    assert.deepEqual((await service.request('mira', 'GET', '/audit?result=open')).body.entries, []);
   });
 });

@@ -8,7 +8,7 @@ import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts'
 import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { asked, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
@@ -56,7 +56,7 @@ describeOnEngines('identity', (stores) => {
     const expiresMs = clock.now() + 24 * 3600_000;
     const filed = await deletions.create(
       request({ cluster: 'lab', requested_by: 'mira', expires_at_ms: expiresMs }),
-      asked,
+      firstStep,
     );
     const target = { vmid: 105, node: 'pve1', kind: 'qemu' };
     const url = `/intent/deletion-requests/${filed!.id}/approve`;

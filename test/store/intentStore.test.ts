@@ -3,7 +3,7 @@ import { sql } from 'kysely';
 import type { DeletionRecord } from '../../src/aggregator/store/deletionRepository.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
-import { asked, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
 import { undoSteps } from './support/undoSteps.ts';
@@ -80,13 +80,13 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     };
     await plans.save(plan);
     await runs.create(run(), [item], planned);
-    const filed = await deletions.create(request(), asked);
+    const filed = await deletions.create(request(), firstStep);
     const again = await stores.open(place);
     assert.deepEqual(await again.plans.find('h'), plan);
     assert.deepEqual(await again.runs.find('r-1'), stored(run(), item));
     assert.deepEqual(await again.deletions.find(filed!.id), filed);
     const step = { request_id: filed!.id, seq: 1, at_ms: 1, from_state: null, to_state: 'pending' };
-    assert.deepEqual(await again.deletions.history(filed!.id), [{ ...asked, ...step }]);
+    assert.deepEqual(await again.deletions.history(filed!.id), [{ ...firstStep, ...step }]);
     assert.equal(await again.plans.find('other'), undefined);
     assert.equal(await again.runs.find('other'), null);
     assert.equal(await again.deletions.find(99), null);
@@ -251,29 +251,29 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
     const filed = await Promise.all(
-      Array.from({ length: 10 }, (_, index) => processes[index % 2]!.deletions.create(request(), asked)),
+      Array.from({ length: 10 }, (_, index) => processes[index % 2]!.deletions.create(request(), firstStep)),
     );
     const won = filed.filter((record) => record !== null);
     assert.equal(won.length, 1);
     const { deletions } = processes[0]!;
     assert.equal((await deletions.findOpen('prod', 105))?.id, won[0]!.id);
-    assert.notEqual(await deletions.create(request({ vmid: 106 }), asked), null);
-    assert.notEqual(await deletions.create(request({ cluster: 'lab' }), asked), null);
+    assert.notEqual(await deletions.create(request({ vmid: 106 }), firstStep), null);
+    assert.notEqual(await deletions.create(request({ cluster: 'lab' }), firstStep), null);
     await deletions.change(won[0]!, { state: 'rejected' });
     assert.equal(await deletions.findOpen('prod', 105), null);
-    assert.notEqual(await deletions.create(request(), asked), null);
+    assert.notEqual(await deletions.create(request(), firstStep), null);
   });
 
   it('let exactly one process claim a deletion request', async () => {
     const place = await stores.next();
     const processes = [await stores.open(place), await stores.open(place)];
-    const seen = (await processes[0]!.deletions.create(request({ state: 'approved' }), asked))!;
+    const seen = (await processes[0]!.deletions.create(request({ state: 'approved' }), firstStep))!;
     const taken = await Promise.all(
       Array.from({ length: 20 }, (_, index) =>
         processes[index % 2]!.deletions.change(
           seen,
           { state: 'executing', lease_owner: `p${index}`, lease_expires_at_ms: 99 },
-          { ...asked, actor: `p${index}` },
+          { ...firstStep, actor: `p${index}` },
         ),
       ),
     );
@@ -289,7 +289,7 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
 
   it('still list a request whose recorded guest state is unreadable', async () => {
     const { deletions, db } = await stores.fresh();
-    for (const vmid of [401, 402, 403]) await deletions.create(request({ vmid }), asked);
+    for (const vmid of [401, 402, 403]) await deletions.create(request({ vmid }), firstStep);
     await sql`update deletion_requests set snapshot_json = '{"vmid":' where vmid = 401`.execute(db);
     await sql`update deletion_requests set snapshot_json = '{"vmid":"many"}' where vmid = 402`.execute(db);
     const listed = await deletions.list({ limit: 9 });
@@ -303,22 +303,22 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   it('list closed requests whose guest may still be tagged', async () => {
     const { deletions } = await stores.fresh();
     for (const [index, tagged] of ([1, null, 0] as const).entries())
-      await deletions.create(request({ vmid: 200 + index, state: 'rejected', tagged }), asked);
-    await deletions.create(request({ vmid: 203, state: 'failed', tagged: 1 }), asked);
-    await deletions.create(request({ vmid: 300, state: 'pending', tagged: 1 }), asked);
+      await deletions.create(request({ vmid: 200 + index, state: 'rejected', tagged }), firstStep);
+    await deletions.create(request({ vmid: 203, state: 'failed', tagged: 1 }), firstStep);
+    await deletions.create(request({ vmid: 300, state: 'pending', tagged: 1 }), firstStep);
     assert.deepEqual((await deletions.marked()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
   });
 
   it('list expired and abandoned requests', async () => {
     const { deletions } = await stores.fresh();
-    const pending = (await deletions.create(request({ expires_at_ms: 10 }), asked))!;
+    const pending = (await deletions.create(request({ expires_at_ms: 10 }), firstStep))!;
     const running = (await deletions.create(
       request({ vmid: 106, state: 'executing', lease_owner: 'gone', lease_expires_at_ms: 20 }),
-      asked,
+      firstStep,
     ))!;
     const approved = (await deletions.create(
       request({ vmid: 107, state: 'approved', expires_at_ms: 10 }),
-      asked,
+      firstStep,
     ))!;
     const ids = (records: readonly DeletionRecord[]): number[] => records.map(({ id }) => id);
     assert.deepEqual(ids(await deletions.expired(9)), []);

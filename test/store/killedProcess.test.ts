@@ -122,12 +122,12 @@ describe('an aggregator that is killed', () => {
     it(`during the request ${what} destroys the guest at most once and records the outcome`, async () => {
       // The task outlives the process that started it.
       await service.admin('/tasks/fault', { kind: 'slow', type: 'qmdestroy', factor: 100 });
-      const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+      const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
         ...target,
         cluster: 'lab',
       });
       const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
-      await service.ask('tom', 'POST', `${route}/approve`, target);
+      await service.request('tom', 'POST', `${route}/approve`, target);
       const { url, child } = await startProcess();
       const killed = killAt(child, begin, nth);
       void ask(url, `${route}/execute`, target);
@@ -135,7 +135,7 @@ describe('an aggregator that is killed', () => {
       const ended = await eventually(
         async () => {
           await takeUp();
-          return (await service.ask('tom', 'GET', route)).body as unknown as DeletionRequest;
+          return (await service.request('tom', 'GET', route)).body as unknown as DeletionRequest;
         },
         // An approved request whose execution was requested continues automatically.
         ({ state, executed_at: orderedS }) =>
@@ -146,8 +146,8 @@ describe('an aggregator that is killed', () => {
       const isGone = service.guest(105) === undefined;
       assert.equal(service.destroys(), isGone ? 1 : 0);
       assert.equal(ended.state === 'succeeded', isGone, `${ended.state}: ${ended.error}`);
-      const { body } = await service.ask('tom', 'GET', '/audit/verify');
+      const { body } = await service.request('tom', 'GET', '/audit/verify');
       assert.equal(body.intact, true);
-      assert.deepEqual((await service.ask('tom', 'GET', '/audit?result=open')).body.entries, []);
+      assert.deepEqual((await service.request('tom', 'GET', '/audit?result=open')).body.entries, []);
     });
 });

@@ -31,24 +31,24 @@ describe('several aggregators with one PostgreSQL database', () => {
   afterEach(() => service.stop());
 
   const approved = async (): Promise<number> => {
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
       reason: 'decommissioned',
     });
     const id = Number(filed.body.id);
-    const answer = await service.ask('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target, 1);
+    const answer = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target, 1);
     assert.equal(answer.status, 200, answer.text);
     return id;
   };
   const read = async (id: number): Promise<DeletionRequest> =>
-    (await service.ask('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
+    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
 
   it('execute a request once under concurrent attempts', async () => {
     const id = await approved();
     const answers = await Promise.all(
       Array.from({ length: 8 }, (_, index) =>
-        service.ask('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target, index % 2),
+        service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target, index % 2),
       ),
     );
     const won = answers.filter(({ status }) => status === 200);
@@ -57,18 +57,18 @@ describe('several aggregators with one PostgreSQL database', () => {
     const ended = await eventually(() => read(id), isOver);
     assert.equal(ended.state, 'succeeded', String(ended.error));
     assert.equal(service.destroys(), 1);
-    assert.equal((await service.ask('mira', 'GET', '/audit/verify', undefined, 1)).body.intact, true);
+    assert.equal((await service.request('mira', 'GET', '/audit/verify', undefined, 1)).body.intact, true);
   });
 
   it('resolve a concurrent approval and rejection consistently', async () => {
-    const filed = await service.ask('mira', 'POST', '/intent/deletion-requests', {
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
     });
     const id = Number(filed.body.id);
     const [approve, reject] = await Promise.all([
-      service.ask('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target, 0),
-      service.ask('tom', 'POST', `/intent/deletion-requests/${id}/reject`, { reason: 'still needed' }, 1),
+      service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target, 0),
+      service.request('tom', 'POST', `/intent/deletion-requests/${id}/reject`, { reason: 'still needed' }, 1),
     ]);
     const { state } = await read(id);
     assert.ok(state === 'approved' || state === 'rejected', state);
@@ -80,7 +80,7 @@ describe('several aggregators with one PostgreSQL database', () => {
   it('apply a run once when both receive it', async () => {
     const answers = await Promise.all(
       Array.from({ length: 6 }, (_, index) =>
-        service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run, index % 2),
+        service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run, index % 2),
       ),
     );
     assert.ok(
@@ -88,7 +88,7 @@ describe('several aggregators with one PostgreSQL database', () => {
       answers.map(({ text }) => text).join('\n'),
     );
     const ended = await eventually(
-      () => service.ask('tom', 'GET', '/intent/runs/run-1', undefined, 1),
+      () => service.request('tom', 'GET', '/intent/runs/run-1', undefined, 1),
       ({ body: { state } }) => state === 'done',
     );
     assert.equal(ended.body.overall, 'succeeded', ended.text);
@@ -105,10 +105,10 @@ describe('several aggregators with one PostgreSQL database', () => {
       const times = await Promise.all(
         [0, 1].flatMap((process) => [
           service
-            .ask('tom', 'GET', '/fleet', undefined, process)
+            .request('tom', 'GET', '/fleet', undefined, process)
             .then(({ body }) => Number(body.serverTimeMs)),
           service
-            .ask('tom', 'POST', '/intent/plan', { cluster: 'lab', diffs: [] }, process)
+            .request('tom', 'POST', '/intent/plan', { cluster: 'lab', diffs: [] }, process)
             .then(({ body }) => Number(body.created_at) * 1000),
         ]),
       );
@@ -117,8 +117,8 @@ describe('several aggregators with one PostgreSQL database', () => {
 
     it('do not take over a run from the machine with the slow clock', async () => {
       await service.admin('/tasks/fault', { kind: 'slow', type: 'qmcreate', factor: 40 });
-      const read = () => service.ask('tom', 'GET', '/intent/runs/run-1', undefined, 1);
-      const started = await service.ask('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run);
+      const read = () => service.request('tom', 'GET', '/intent/runs/run-1', undefined, 1);
+      const started = await service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run);
       assert.equal(started.status, 202, started.text);
       await eventually(read, ({ text }) => text.includes('UPID:'));
       const { keeper } = service.opened[1]!.writeSide!.intent;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { asked, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
 
@@ -37,8 +37,8 @@ describeOnEngines('the lease of a process that died before the clock was set bac
     assert.equal(await runs.takeOver('ahead', 'two', nowMs, nowMs + 30_000), true);
     assert.equal(await runs.takeOver('alive', 'two', nowMs, nowMs + 30_000), false);
     const work = { state: 'executing', lease_owner: 'dead' } as const;
-    await deletions.create(request({ ...work, vmid: 105, lease_expires_at_ms: nowMs + dayMs }), asked);
-    await deletions.create(request({ ...work, vmid: 106, lease_expires_at_ms: nowMs + 120_000 }), asked);
+    await deletions.create(request({ ...work, vmid: 105, lease_expires_at_ms: nowMs + dayMs }), firstStep);
+    await deletions.create(request({ ...work, vmid: 106, lease_expires_at_ms: nowMs + 120_000 }), firstStep);
     assert.deepEqual(
       (await deletions.abandoned(nowMs)).map(({ vmid }) => vmid),
       [105],

@@ -5,14 +5,14 @@ import type { Duplex } from 'node:stream';
 /** An HTTP proxy on loopback, for which every name means this machine. */
 export class TunnelProxy {
   /** `host:port` and the credential of every tunnel that was asked for. */
-  readonly asked: { readonly target: string; readonly authorization: string | undefined }[] = [];
+  readonly requests: { readonly target: string; readonly authorization: string | undefined }[] = [];
   /** What it says in place of opening a tunnel. */
   refusal: string | null = null;
   /** Everything that clients sent through tunnels. */
   passed = '';
   readonly #sockets = new Set<Duplex>();
   readonly #server = http.createServer().on('connect', ({ url = '', headers }, client) => {
-    this.asked.push({ target: url, authorization: headers['proxy-authorization'] });
+    this.requests.push({ target: url, authorization: headers['proxy-authorization'] });
     this.#sockets.add(client.on('error', () => undefined));
     if (this.refusal !== null) {
       client.end(this.refusal);

@@ -20,7 +20,7 @@ describe('VM screen page', () => {
   /** `null` while the server is being replaced, so that neither one receives the other's data. */
   let server: RfbServer | null = null;
   let resets = 0;
-  const asked: string[] = [];
+  const requests: string[] = [];
   let pump: NodeJS.Timeout;
 
   const post = (message: ToScreen): Promise<void> => harness.post(message);
@@ -30,7 +30,7 @@ describe('VM screen page', () => {
     await harness.page.evaluate(takeSent);
     const picture = new TextPicture();
     const shell = new SimulatedTerminal(
-      { hostname: 'web-1', asksLogin: true, upSinceMs: 0, now: () => 0 },
+      { hostname: 'web-1', requiresLogin: true, upSinceMs: 0, now: () => 0 },
       (text) => picture.write(text),
       () => undefined,
     );
@@ -65,7 +65,7 @@ describe('VM screen page', () => {
       void harness.page.evaluate(takeSent).then((messages) => {
         for (const message of messages as (FromScreen & { readonly text: string })[])
           if (message.type === 'bytes') server?.read(Buffer.from(message.text, 'base64'));
-          else if (message.type !== 'ready') asked.push(message.type);
+          else if (message.type !== 'ready') requests.push(message.type);
       });
     }, 20);
   });
@@ -96,8 +96,8 @@ describe('VM screen page', () => {
     assert.ok(await harness.page.getByRole('button', { name: 'Ctrl+Alt+Del' }).isDisabled());
     await harness.page.getByRole('button', { name: screenMessages.reconnect() }).click();
     await harness.page.getByRole('button', { name: screenMessages.openTerminal() }).click();
-    await waitUntil('both requests', async () => asked.includes('openTerminal'), 20_000);
-    assert.deepEqual(asked, ['reopen', 'openTerminal']);
+    await waitUntil('both requests', async () => requests.includes('openTerminal'), 20_000);
+    assert.deepEqual(requests, ['reopen', 'openTerminal']);
     await show(password);
     await statusIs('');
   });

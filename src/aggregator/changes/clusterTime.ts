@@ -11,7 +11,7 @@ type Reader = Pick<ClusterApi, 'get'>;
 const nodeTime = z.object({ time: z.number() });
 
 /** Maximum number of nodes to query before the time counts as unknown. */
-const maxAsked = 3;
+const maxNodesQueried = 3;
 
 /** Returns a node's time in milliseconds since the epoch, or `null` when it cannot be read. */
 async function timeOfNode(api: Reader, node: string): Promise<number | null> {
@@ -33,7 +33,7 @@ export async function timeOfCluster(api: Reader): Promise<number | null> {
   const nodes = await answerOf(api, '/nodes');
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(nodes) ? nodes : []);
   const online = rows.filter(({ status }) => status !== 'offline');
-  for (const { node } of online.slice(0, maxAsked)) {
+  for (const { node } of online.slice(0, maxNodesQueried)) {
     const timeMs = await timeOfNode(api, node);
     if (timeMs !== null) return timeMs;
   }

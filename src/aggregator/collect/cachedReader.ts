@@ -16,7 +16,7 @@ export interface RoundsPace {
 }
 
 /** How long a list is cached and prefetched after it was last requested. */
-const askedForMs = 60_000;
+const retentionMs = 60_000;
 
 /**
  * The maximum age of a cached response, regardless of the poll interval. These responses do not state their age, and
@@ -32,7 +32,7 @@ const doubtfulAfterMs = 400;
 const usualTimes = 4;
 
 /** A recently requested list. */
-interface AskedList {
+interface CacheEntry {
   readonly list: ClusterList;
   /** On the monotonic clock. */
   untilMs: number;
@@ -55,7 +55,7 @@ export class CachedReader implements ClusterReader, Disposable {
   readonly #judged: VerifiedReader;
   readonly #clock: Clock;
   readonly #rounds: RoundsPace;
-  readonly #asked = new Map<PveListName, AskedList>();
+  readonly #entries = new Map<PveListName, CacheEntry>();
   #next: Disposable | null = null;
   #isDisposed = false;
 
@@ -83,15 +83,15 @@ export class CachedReader implements ClusterReader, Disposable {
   pace(list: ClusterList): ListPace {
     const pace = this.#reader.pace(list);
     const other = counterparts[list];
-    const isAsked = pace.usualMs !== null || pace.underWayMs !== null;
-    return isAsked || other === undefined ? pace : this.#reader.pace(other);
+    const wasRequested = pace.usualMs !== null || pace.underWayMs !== null;
+    return wasRequested || other === undefined ? pace : this.#reader.pace(other);
   }
 
   async read<List extends ClusterList>(list: List, isAnew = false): Promise<Reading<List>> {
-    const asked = this.#ask(list);
-    const { answer } = asked;
+    const entry = this.#touch(list);
+    const { answer } = entry;
     // The cast is safe because entries are keyed by list name.
-    if (!isAnew && answer !== null && this.#isGood(asked, answer)) return answer.reading as Reading<List>;
+    if (!isAnew && answer !== null && this.#isGood(entry, answer)) return answer.reading as Reading<List>;
     // A request that was sent before the last write may not reflect it.
     if (this.#isOfBefore(list)) await this.#reader.read(list);
     return this.#judged.read(list);
@@ -102,23 +102,23 @@ export class CachedReader implements ClusterReader, Disposable {
     this.#next?.dispose();
   }
 
-  #ask(list: ClusterList): AskedList {
-    const asked = this.#asked.get(list) ?? { list, untilMs: 0, answer: null };
-    asked.untilMs = this.#clock.monotonicMs() + askedForMs;
-    this.#asked.set(list, asked);
+  #touch(list: ClusterList): CacheEntry {
+    const entry = this.#entries.get(list) ?? { list, untilMs: 0, answer: null };
+    entry.untilMs = this.#clock.monotonicMs() + retentionMs;
+    this.#entries.set(list, entry);
     this.#plan();
-    return asked;
+    return entry;
   }
 
   #note({ list, reading, sentAtMs }: ListAnswer): void {
-    const asked = this.#asked.get(list);
-    if (asked === undefined) return;
+    const entry = this.#entries.get(list);
+    if (entry === undefined) return;
     const isWhole = reading.state !== 'read' || reading.malformed === undefined;
-    if (reading.state === 'failed') this.#asked.delete(list);
-    else asked.answer = isWhole ? { reading, sentAtMs, source: this.#reader.endpoints.source } : null;
+    if (reading.state === 'failed') this.#entries.delete(list);
+    else entry.answer = isWhole ? { reading, sentAtMs, source: this.#reader.endpoints.source } : null;
   }
 
-  #isGood({ list }: AskedList, answer: Answer): boolean {
+  #isGood({ list }: CacheEntry, answer: Answer): boolean {
     const { endpoints, standingFailure } = this.#reader;
     return (
       standingFailure === null &&
@@ -137,7 +137,7 @@ export class CachedReader implements ClusterReader, Disposable {
   /** A cluster cannot have switched HA models while the list of its current model can still be read. */
   #isStillAbsent(list: ClusterList, { reading, sentAtMs }: Answer): boolean {
     const other = counterparts[list];
-    const beside = other === undefined ? null : (this.#asked.get(other)?.answer ?? null);
+    const beside = other === undefined ? null : (this.#entries.get(other)?.answer ?? null);
     return (
       reading.state !== 'read' &&
       this.#clock.monotonicMs() - sentAtMs < otherModelBesideMs &&
@@ -166,11 +166,11 @@ export class CachedReader implements ClusterReader, Disposable {
   #readAhead(): void {
     this.#next = null;
     const nowMs = this.#clock.monotonicMs();
-    for (const { list, untilMs } of this.#asked.values()) {
-      if (untilMs <= nowMs) this.#asked.delete(list);
+    for (const { list, untilMs } of this.#entries.values()) {
+      if (untilMs <= nowMs) this.#entries.delete(list);
       else if (this.#isReadAhead(list)) void this.#judged.read(list);
     }
-    if (this.#asked.size > 0) this.#plan();
+    if (this.#entries.size > 0) this.#plan();
   }
 
   /** Polling reads every list except the nodes. The guest list is too large to prefetch speculatively. */

@@ -113,7 +113,7 @@ export class ClusterAddress<Reader extends PveReader> {
    */
   getStatus(deadlineMs?: number): Promise<StatusAnswer> {
     const { reader } = this.slot;
-    const ask = async (): Promise<StatusAnswer> => {
+    const request = async (): Promise<StatusAnswer> => {
       const data = await reader.get(statusPath, deadlineMs);
       const list = readPveList('status', data);
       if (list === null || list.parsed.rows.length === 0)
@@ -127,7 +127,7 @@ export class ClusterAddress<Reader extends PveReader> {
       if (this.#foreign !== null) throw this.#foreign;
       return { data, list };
     };
-    return this.note(statusPath, ask());
+    return this.note(statusPath, request());
   }
 
   /** Awaits a response and updates the health of the address. */

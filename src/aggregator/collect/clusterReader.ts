@@ -132,7 +132,7 @@ export class PveClusterReader implements ClusterReader {
   async #load<List extends PveListName>(list: List): Promise<Reading<List>> {
     const repliesBefore = this.#replies;
     try {
-      const answer = await this.#ask(list);
+      const answer = await this.#request(list);
       this.#noteReply();
       if (answer === null) throw this.#unexpected(list);
       const { count, malformed = 0 } = answer;
@@ -144,9 +144,9 @@ export class PveClusterReader implements ClusterReader {
   }
 
   /** Returns `null` if the response is not a list. */
-  async #ask<List extends PveListName>(list: List): Promise<PveList<List> | null> {
+  async #request<List extends PveListName>(list: List): Promise<PveList<List> | null> {
     // `ClusterAddress` also inspects the status, so it is parsed there.
-    if (list === 'status') return this.#askStatus() as Promise<PveList<List>>;
+    if (list === 'status') return this.#requestStatus() as Promise<PveList<List>>;
     const data = await this.endpoints.get(paths[list], this.#times.deadlineMs(list), (chunks) =>
       scanPveList(list, chunks, this.#understood[list]),
     );
@@ -156,7 +156,7 @@ export class PveClusterReader implements ClusterReader {
   }
 
   /** Reads the status and takes the cluster name from it, unless the status is implausible. */
-  async #askStatus(): Promise<PveList<'status'>> {
+  async #requestStatus(): Promise<PveList<'status'>> {
     const answer = await this.endpoints.getStatus(this.#times.deadlineMs('status'));
     const { rows, dropped } = answer.parsed;
     const doubt = this.#loneNode.judge(rows, dropped);

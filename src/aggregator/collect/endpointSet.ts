@@ -201,20 +201,20 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#read(statusPath, (address) => address.getStatus(deadlineMs));
   }
 
-  async #read<T>(path: string, ask: (address: Address) => Promise<T>): Promise<T> {
-    const asked = this.#preferred;
+  async #read<T>(path: string, send: (address: Address) => Promise<T>): Promise<T> {
+    const original = this.#preferred;
     try {
-      const answer = this.count === 1 ? { data: await ask(asked) } : await this.#answerOf(path, ask(asked));
-      if (answer !== null && this.#preferred === asked) {
+      const answer = this.count === 1 ? { data: await send(original) } : await this.#answerOf(path, send(original));
+      if (answer !== null && this.#preferred === original) {
         this.#unanswered.delete(path);
         return answer.data;
       }
     } catch (error) {
-      const other = await this.#successorOf(asked, path, error);
+      const other = await this.#successorOf(original, path, error);
       if (other === null) throw error;
-      return ask(other);
+      return send(other);
     }
-    return ask(this.#preferred);
+    return send(this.#preferred);
   }
 
   /**
@@ -306,9 +306,9 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Distinguishes an unresponsive target node from an unresponsive address. A status request fails over only in the
    * second case.
    */
-  async #successorIfSilent(asked: Address): Promise<Address | null> {
+  async #successorIfSilent(original: Address): Promise<Address | null> {
     await this.#getStatus().catch(() => undefined);
-    return this.#preferred === asked ? null : this.#preferred;
+    return this.#preferred === original ? null : this.#preferred;
   }
 
   #startElection(failed: Address, path: string | null, rules: ElectionRules = {}): Promise<Address | null> {
@@ -353,15 +353,15 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   async #change<T>(path: string, send: (endpoint: PveEndpoint) => Promise<T>): Promise<T> {
-    const asked = this.#preferred;
+    const original = this.#preferred;
     try {
-      if (asked.foreign !== null) throw asked.foreign;
-      return await asked.note(path, send(asked.slot.reader));
+      if (original.foreign !== null) throw original.foreign;
+      return await original.note(path, send(original.slot.reader));
     } catch (error) {
       if (this.count === 1 || !(error instanceof HttpFailure)) throw error;
       const isUnsent =
-        error === asked.foreign || (meaningOf(error, path) === 'address' && !mayHaveHappened(error));
-      const other = isUnsent ? await this.#successorOf(asked, statusPath, error) : null;
+        error === original.foreign || (meaningOf(error, path) === 'address' && !mayHaveHappened(error));
+      const other = isUnsent ? await this.#successorOf(original, statusPath, error) : null;
       if (other === null) throw error;
       return await other.note(path, send(other.slot.reader));
     } finally {

@@ -16,7 +16,7 @@ export type FailureScope = 'guest' | 'node' | 'cluster';
 export interface QueuedGuest {
   readonly guest: PlacedGuest;
   /** Whether a request is waiting for it. */
-  readonly wasAsked: boolean;
+  readonly wasRequested: boolean;
 }
 
 interface Entry {
@@ -48,7 +48,7 @@ export class GuestQueue {
   /** No other entry is due before this time, so scanning can be skipped. */
   #laterMs = Number.POSITIVE_INFINITY;
   /** Entries that requests are waiting for, in request order. */
-  readonly #asked = new Set<Entry>();
+  readonly #requested = new Set<Entry>();
   /** Backoffs by node name. The empty name stands for the whole cluster. */
   readonly #pauses = new Map<string, Pause>();
   #online: ReadonlySet<string> = new Set();
@@ -111,15 +111,15 @@ export class GuestQueue {
   }
 
   /** Prioritizes a guest for a waiting request, unless its cached value is fresh. */
-  ask(vmid: number): void {
+  request(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined && (!entry.isKnown || entry.dueMs <= this.#clock.monotonicMs()))
-      this.#asked.add(entry);
+      this.#requested.add(entry);
   }
 
   /** Whether any requested guest has not been attempted yet. */
-  get hasAsked(): boolean {
-    return this.#asked.size > 0;
+  get hasRequests(): boolean {
+    return this.#requested.size > 0;
   }
 
   /**
@@ -129,9 +129,9 @@ export class GuestQueue {
   take(which: 'asked' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
     const isPossible = (entry: Entry): boolean =>
       !entry.isTaken && entry.dueMs <= nowMs && this.#canReach(entry, nowMs);
-    for (const entry of this.#asked) {
+    for (const entry of this.#requested) {
       if (isPossible(entry)) return this.#taken(entry);
-      if (!entry.isTaken) this.#asked.delete(entry);
+      if (!entry.isTaken) this.#requested.delete(entry);
     }
     if (which === 'asked' || !mayTakeDue) return null;
     this.#gatherDue(nowMs);
@@ -159,7 +159,7 @@ export class GuestQueue {
     const entry = this.#entries.get(guest.vmid);
     if (entry?.guest !== guest) return false;
     entry.isTaken = false;
-    this.#asked.delete(entry);
+    this.#requested.delete(entry);
     entry.isKnown = true;
     entry.failures = 0;
     // Add jitter, so that guests that were read together do not stay in lockstep.
@@ -187,7 +187,7 @@ export class GuestQueue {
     const entry = this.#entries.get(guest.vmid);
     if (entry?.guest !== guest) return;
     entry.isTaken = false;
-    this.#asked.delete(entry);
+    this.#requested.delete(entry);
     entry.failures += 1;
     this.#setDue(entry, nowMs + pauseMs(entry.failures, 'guest'));
   }
@@ -213,13 +213,13 @@ export class GuestQueue {
 
   #taken(entry: Entry): QueuedGuest {
     entry.isTaken = true;
-    return { guest: entry.guest, wasAsked: this.#asked.has(entry) };
+    return { guest: entry.guest, wasRequested: this.#requested.has(entry) };
   }
 
   #forget(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined) {
-      this.#asked.delete(entry);
+      this.#requested.delete(entry);
       this.#due.delete(entry);
     }
     this.#entries.delete(vmid);

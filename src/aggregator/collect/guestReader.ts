@@ -118,10 +118,10 @@ export class GuestReader<T> implements Disposable {
    * Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, limitMs: number): Promise<void> {
-    for (const vmid of vmids) this.#queue.ask(vmid);
+    for (const vmid of vmids) this.#queue.request(vmid);
     this.#pump();
     const tried = new Promise<void>((resolve) => {
-      if (!this.#isAsked) resolve();
+      if (!this.#hasRequests) resolve();
       else this.#idleWaits.add(resolve);
     });
     await withLimit(tried, this.#options.clock, limitMs);
@@ -145,8 +145,8 @@ export class GuestReader<T> implements Disposable {
     this.#endCatchingUp();
   }
 
-  get #isAsked(): boolean {
-    return !this.#disposed && this.#queue.hasAsked;
+  get #hasRequests(): boolean {
+    return !this.#disposed && this.#queue.hasRequests;
   }
 
   #endWaits(): void {
@@ -173,13 +173,13 @@ export class GuestReader<T> implements Disposable {
         nowMs >= this.#nextStartMs(paceMs, nowMs),
       );
       if (next === null) break;
-      if (!next.wasAsked) {
+      if (!next.wasRequested) {
         this.#lastStartMs = nowMs;
         this.#turns.lastStartMs = nowMs;
       }
       void this.#read(next);
     }
-    if (!this.#isAsked) this.#endWaits();
+    if (!this.#hasRequests) this.#endWaits();
     if (this.#catchingUp.size > 0 && !this.#isReading) this.#endCatchingUp();
     const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
     this.pace.note(this, dueMs !== null && dueMs <= nowMs + paceMs);

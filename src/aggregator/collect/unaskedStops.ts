@@ -1,5 +1,5 @@
 import type { Guest } from '../../contract/model/guest.ts';
-import { asksForStop, listedWithinMs, type UnaskedStop } from '../../contract/model/unaskedStop.ts';
+import { explainsStop, listedWithinMs, type UnaskedStop } from '../../contract/model/unaskedStop.ts';
 import type { SeenTask } from '../history/historyStore.ts';
 import { moveBy } from '../model/movedMoments.ts';
 
@@ -69,15 +69,15 @@ export class UnaskedStops {
   judge(tasks: readonly SeenTask[], nowMs: number): void {
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
-      const asking = tasks.filter((task) => asksForStop(task, seen, nowMs));
+      const stopTasks = tasks.filter((task) => explainsStop(task, seen, nowMs));
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
-      const isAsked = asking.some(
+      const wasRequested = stopTasks.some(
         ({ type, startMs }) =>
           type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
       );
       const dueMs =
-        asking.length === 0 ? stop.sinceMs + listedWithinMs : (stop.freeSinceMs ?? nowMs) + backupMarginMs;
-      if (isAsked || (!stop.isJudged && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
+        stopTasks.length === 0 ? stop.sinceMs + listedWithinMs : (stop.freeSinceMs ?? nowMs) + backupMarginMs;
+      if (wasRequested || (!stop.isJudged && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isJudged = true;
     }
   }

@@ -81,12 +81,12 @@ export class VerifiedReader {
     if (this.#reader.standingFailure !== null || this.#reader.endpoints.source !== source) return false;
     if (ageMs < otherModelForMs) return true;
     const other = counterparts[list];
-    if (ageMs >= otherModelBesideMs || other === undefined || !(await this.#isAskedFor(other))) return false;
+    if (ageMs >= otherModelBesideMs || other === undefined || !(await this.#isBeingRead(other))) return false;
     return (await this.#reader.read(other)).state === 'read';
   }
 
   /** Whether a list is being read. It waits one microtask, because a request starts all of its reads synchronously. */
-  async #isAskedFor(list: ClusterList): Promise<boolean> {
+  async #isBeingRead(list: ClusterList): Promise<boolean> {
     await Promise.resolve();
     return this.#reader.pace(list).underWayMs !== null;
   }
@@ -120,7 +120,7 @@ export class VerifiedReader {
 
   /** Returns the quorum view from the HA status if that is being read anyway and is conclusive, otherwise `null`. */
   async #readHaView(): Promise<QuorumReport | null> {
-    if (!this.#mayHaJudge() || !(await this.#isAskedFor('haStatus'))) return null;
+    if (!this.#mayHaJudge() || !(await this.#isBeingRead('haStatus'))) return null;
     return this.#haView(await this.#reader.read('haStatus'));
   }
 

@@ -27,9 +27,9 @@ export async function readBackupsOn(
     .flatMap(({ name, shared, type, nodes: only }) => {
       const having = nodes.filter((node) => only === null || only.split(',').includes(node.name));
       const able = having.filter(({ online }) => online === true);
-      const asked = shared === true || type === 'pbs' ? able.slice(0, 1) : able;
-      if (asked.length === 0 || (asked === able && able.length < having.length)) hasAllBackups = false;
-      return asked.map((node) => ({ name, node: node.name }));
+      const queried = shared === true || type === 'pbs' ? able.slice(0, 1) : able;
+      if (queried.length === 0 || (queried === able && able.length < having.length)) hasAllBackups = false;
+      return queried.map((node) => ({ name, node: node.name }));
     });
   const backups = new Map<string, GuestBackup>();
   await forEachBounded(places, inFlightLimit, async ({ name, node }) => {

@@ -31,14 +31,14 @@ export async function readFailedTasks(
   { sinceS, node: only }: { readonly sinceS: number; readonly node: string | undefined },
   clock: Clock,
 ): Promise<Omit<FailedTasks, 'serverTimeMs'>> {
-  const asked = nodes.filter(({ name }) => only === undefined || name === only);
-  if (asked.length === 0) {
+  const queried = nodes.filter(({ name }) => only === undefined || name === only);
+  if (queried.length === 0) {
     const error =
       clusters[0]?.freshness.error ?? fleetError('nodeUnreachable', detailReadMessages.nodesUnknown());
     return { tasks: [], unread: [{ cluster: key, node: only ?? null, error }], cut: [] };
   }
   const answers = new Map<string, NodeAnswer>();
-  const ask = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeAnswer> => {
+  const queryNode = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeAnswer> => {
     if (online === false)
       return {
         error: fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), {
@@ -54,14 +54,14 @@ export async function readFailedTasks(
       return { error: toFleetError(error, clock.now(), null) };
     }
   };
-  const work = forEachBounded(asked, inFlightLimit, async (node) => {
-    answers.set(node.name, await ask(node));
+  const work = forEachBounded(queried, inFlightLimit, async (node) => {
+    answers.set(node.name, await queryNode(node));
   });
   await withLimit(work, clock, limitMs);
   const late: NodeAnswer = {
     error: fleetError('timeout', detailReadMessages.timedOut({ seconds: limitMs / 1000 })),
   };
-  const reported = asked.map(({ name }) => ({ cluster: key, node: name, answer: answers.get(name) ?? late }));
+  const reported = queried.map(({ name }) => ({ cluster: key, node: name, answer: answers.get(name) ?? late }));
   return {
     tasks: reported.flatMap(({ answer }) => ('tasks' in answer ? answer.tasks : [])),
     unread: reported.flatMap(({ answer, ...place }) =>

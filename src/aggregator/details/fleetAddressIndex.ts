@@ -32,7 +32,7 @@ export class FleetAddressIndex implements Disposable {
     const book =
       this.#books.get(cluster)?.book ?? new GuestAddressIndex(cache, this.#pace, () => this.#forget(cluster));
     this.#books.set(cluster, { cache, book });
-    book.ask(records);
+    book.touch(records);
     return book;
   }
 

@@ -53,7 +53,7 @@ export class GuestAddressIndex implements Disposable {
   }
 
   /** Keeps the index updating, starting with guests that are new or have started or stopped. */
-  ask(records: FleetRecords): void {
+  touch(records: FleetRecords): void {
     if (records.guests !== this.#seen) this.#take(records);
     this.#view.setOn(true);
     this.#rest?.dispose();

@@ -16,7 +16,7 @@ export interface HistoryRecorderOptions {
   readonly config: HistoryConfig;
   readonly clock: Clock;
   /** Returns the current time according to a cluster, in epoch milliseconds, or `null` if none responds. */
-  readonly askTime: () => Promise<number | null>;
+  readonly readClusterTime: () => Promise<number | null>;
   readonly logger: Logger;
 }
 
@@ -30,7 +30,7 @@ export interface HistoryRecorder {
 
 const pruneEveryMs = 3_600_000;
 /** The delay before retrying when no cluster reported its time. */
-const askAgainMs = 300_000;
+const timeRetryMs = 300_000;
 
 /** Records the timeline of every cluster from the collector's deltas, and prunes old events. */
 export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
@@ -80,10 +80,10 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   const removeOld = async (): Promise<void> => {
     const recorded = await store.recorded().catch(() => []);
     const hasOld = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
-    const timeMs = hasOld && !isDisposed ? await options.askTime() : null;
+    const timeMs = hasOld && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;
     const beforeMs = timeMs === null ? 0 : Math.min(timeMs, clock.now()) - retentionMs;
-    pruning = clock.setTimeout(prune, hasOld && timeMs === null ? askAgainMs : pruneEveryMs);
+    pruning = clock.setTimeout(prune, hasOld && timeMs === null ? timeRetryMs : pruneEveryMs);
     running = store
       .prune(beforeMs, config.maxRows)
       .catch((error) => logger.warn('could not prune the timeline', { error }));

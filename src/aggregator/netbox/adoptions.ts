@@ -17,7 +17,7 @@ export function parseAdoptions(values: readonly string[]): Adoptions {
     return name === undefined ? [] : [[name, target === newObject ? target : Number(target)] as const];
   });
   return {
-    adopts: (key, isAsked) => (isAsked && names.has('all')) || names.has(nameOfKey(key)),
+    adopts: (key, isPrompted) => (isPrompted && names.has('all')) || names.has(nameOfKey(key)),
     mappings: Object.fromEntries(pairs),
   };
 }

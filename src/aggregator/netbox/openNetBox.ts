@@ -46,7 +46,7 @@ const oldest = [4, 5] as const;
  * @throws Error if the version is too old
  */
 export async function readRelease(client: NetBoxClient): Promise<NetBoxRelease> {
-  const version = client.apiVersion ?? (await askForVersion(client));
+  const version = client.apiVersion ?? (await fetchVersion(client));
   const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10) || 0);
   if (major < oldest[0] || (major === oldest[0] && minor < oldest[1]))
     throw new Error(
@@ -57,7 +57,7 @@ export async function readRelease(client: NetBoxClient): Promise<NetBoxRelease> 
   return { version, hasVmTypes: major > 4 || minor >= 6 };
 }
 
-async function askForVersion(client: NetBoxClient): Promise<string> {
+async function fetchVersion(client: NetBoxClient): Promise<string> {
   const status = await client.get('/status/');
   return isRecord(status) ? String(status['netbox-version'] ?? '') : '';
 }

@@ -122,7 +122,7 @@ class Reading {
       .filter((group) => typeof group === 'number');
     await Promise.all([
       this.any('vlanGroup', 'id', [...new Set(groups)]),
-      groups.length === 0 || present.wasAsked('site') ? null : this.all('site'),
+      groups.length === 0 || present.wasRequested('site') ? null : this.all('site'),
     ]);
   }
 
@@ -148,7 +148,7 @@ export async function readRecords(
   present: PresentObjects,
   kind: 'pluginCluster' | 'pluginNode',
 ): Promise<readonly PresentObject[]> {
-  if (!present.wasAsked(kind)) await new Reading(client, present).all(kind);
+  if (!present.wasRequested(kind)) await new Reading(client, present).all(kind);
   return present.all(kind);
 }
 

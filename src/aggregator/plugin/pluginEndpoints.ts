@@ -239,10 +239,10 @@ export class PluginEndpoints {
     const taken = new Set((await this.#options.store.list('proxmox')).map(({ id }) => id));
     const reader = clusters.readers.find(({ key }) => key === cluster);
     let former: number | null = null;
-    const ask = async (): Promise<void> => {
+    const lookUp = async (): Promise<void> => {
       if (reader !== undefined) former = await formerId(await reader.name());
     };
-    await withLimit(ask(), clock, waitMs);
+    await withLimit(lookUp(), clock, waitMs);
     const free = [former, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
     return free ?? Math.max(0, ...taken) + 1;
   }

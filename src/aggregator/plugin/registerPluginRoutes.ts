@@ -89,14 +89,14 @@ export function registerPluginRoutes(
     });
 
   /** Queries each selected cluster. Clusters that fail are omitted, unless all of them fail. */
-  const askEach = async <T>(
+  const queryEach = async <T>(
     request: FastifyRequest,
     query: SelectorQuery,
-    ask: (reader: PveClusterReader) => Promise<T>,
+    fetch: (reader: PveClusterReader) => Promise<T>,
   ): Promise<T[]> => {
     const keys = new Set((await registrar.select(request, query)).map(({ key }) => key));
     const readers = plugin.clusters.readers.filter(({ key }) => keys.has(key));
-    const answers = await Promise.allSettled(readers.map(ask));
+    const answers = await Promise.allSettled(readers.map(fetch));
     const good = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     const [bad] = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason] : []));
     if (good.length === 0 && bad !== undefined)
@@ -108,12 +108,12 @@ export function registerPluginRoutes(
     return good;
   };
   registrar.route(pluginRoutes.proxmoxVersion, ({ query }, request) =>
-    askEach(request, query, async (reader) => ({
+    queryEach(request, query, async (reader) => ({
       [await reader.name()]: await reader.endpoints.getAside('/version'),
     })),
   );
   registrar.route(pluginRoutes.proxmoxStorage, ({ query }, request) =>
-    askEach(request, query, async (reader) => {
+    queryEach(request, query, async (reader) => {
       const [name, configured, resources] = await Promise.all([
         reader.name(),
         reader.endpoints.getAside('/storage'),
@@ -123,7 +123,7 @@ export function registerPluginRoutes(
     }),
   );
   registrar.route(pluginRoutes.proxmoxSessions, ({ query }, request) =>
-    askEach(request, query, async (reader) => {
+    queryEach(request, query, async (reader) => {
       const [version, status] = await Promise.all([
         reader.endpoints.getAside('/version'),
         reader.read('status'),

@@ -16,7 +16,7 @@ export interface ClusterAnswer<List extends ClusterList> {
   readonly readings: { readonly [Name in List]: Reading<Name> };
 }
 
-export interface AskOptions<List extends ClusterList> {
+export interface QueryOptions<List extends ClusterList> {
   readonly clock: Clock;
   /** How much longer to wait for the other clusters once one has responded. */
   readonly stragglerGraceMs: number;
@@ -40,10 +40,10 @@ const usualTimes = 4;
  * cluster is abandoned when its grace period after the latest successful response ends. That period grows with its
  * typical response time, so a slow link is not a failure. Missing lists are reported as failed, never as empty.
  */
-export async function askClusters<List extends ClusterList>(
+export async function queryClusters<List extends ClusterList>(
   readers: readonly ClusterReader[],
   lists: readonly List[],
-  options: AskOptions<List>,
+  options: QueryOptions<List>,
 ): Promise<ClusterAnswer<List>[]> {
   const questions = readers.map((reader) => new Question(reader, lists, options));
   const timers: { grace: Disposable | null; limit: Disposable | null } = { grace: null, limit: null };
@@ -100,7 +100,7 @@ class Question<List extends ClusterList> {
   constructor(
     reader: ClusterReader,
     lists: readonly List[],
-    { clock, isAnew }: Pick<AskOptions<List>, 'clock' | 'isAnew'>,
+    { clock, isAnew }: Pick<QueryOptions<List>, 'clock' | 'isAnew'>,
   ) {
     this.#reader = reader;
     this.#lists = lists;

@@ -19,7 +19,7 @@ export class ConsoleSockets {
   readonly #server = new WebSocketServer({
     noServer: true,
     maxPayload: maxMessageBytes,
-    handleProtocols: (asked) => (asked.has(consoleProtocol) ? consoleProtocol : false),
+    handleProtocols: (offered) => (offered.has(consoleProtocol) ? consoleProtocol : false),
   });
   readonly #waiting = new WeakMap<
     IncomingMessage,

@@ -3,10 +3,10 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 import { type ClusterAnswer, failureOf } from './askClusters.ts';
 import { ReplyError } from './replyError.ts';
 
-type Asked = Pick<ClusterAnswer<ClusterList>, 'reader' | 'clusterName'>;
+type QueriedCluster = Pick<ClusterAnswer<ClusterList>, 'reader' | 'clusterName'>;
 
 /** Returns a 502 that names the unreachable clusters and their errors. */
-export function outage(silent: readonly { readonly from: Asked; readonly why: string }[]): ReplyError {
+export function outage(silent: readonly { readonly from: QueriedCluster; readonly why: string }[]): ReplyError {
   const reported = silent.map(({ from, why }) => ({ name: nameOf(from), why }));
   return ReplyError.application(
     502,
@@ -31,6 +31,6 @@ export function refuseOutage<List extends ClusterList>(
 }
 
 /** Returns the configured name, followed by the Proxmox name if that differs. */
-function nameOf({ reader, clusterName }: Asked): string {
+function nameOf({ reader, clusterName }: QueriedCluster): string {
   return reader.key === clusterName ? reader.key : `${reader.key} (${clusterName})`;
 }

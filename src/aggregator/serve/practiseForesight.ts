@@ -22,7 +22,7 @@ const questions = 10;
 export function practiseForesight(
   collector: Pick<FleetCollector, 'onDidChange' | 'records'>,
   clock: Clock,
-  askWhatIf: typeof whatIf = whatIf,
+  runWhatIf: typeof whatIf = whatIf,
 ): Disposable {
   let next: Disposable | null = null;
   const subscription = collector.onDidChange(({ upserted }) => {
@@ -33,13 +33,13 @@ export function practiseForesight(
     if (whole === null) return;
     const picture = partOf(whole);
     const nodes = [...new Set(picture.resources.flatMap(({ node }) => node ?? []))];
-    const ask = (count: number): void => {
+    const run = (count: number): void => {
       const node = nodes[count % nodes.length];
       if (count === questions || node === undefined) return;
-      askWhatIf(picture, [node]);
-      next = clock.setTimeout(() => ask(count + 1), 0);
+      runWhatIf(picture, [node]);
+      next = clock.setTimeout(() => run(count + 1), 0);
     };
-    next = clock.setTimeout(() => ask(0), 0);
+    next = clock.setTimeout(() => run(0), 0);
   });
   return {
     dispose() {

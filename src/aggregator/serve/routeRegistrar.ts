@@ -6,7 +6,7 @@ import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
-import { askClusters, type ClusterAnswer, failureOf } from './askClusters.ts';
+import { queryClusters, type ClusterAnswer, failureOf } from './askClusters.ts';
 import { JsonError, readJson } from './readJson.ts';
 import { ReplyError } from './replyError.ts';
 import { knownKeysOf, lastOfRepeated, readInput } from './requestInput.ts';
@@ -108,7 +108,7 @@ export class RouteRegistrar {
       const given = knownKeysOf(row.query, lastOfRepeated(request.query as Record<string, unknown>));
       const query = readInput(row.query, 'query', given) as z.output<Query>;
       const selected = await this.select(request, query);
-      const answers = await askClusters(selected, lists, {
+      const answers = await queryClusters(selected, lists, {
         clock,
         stragglerGraceMs,
         waitAtMostMs,

@@ -30,8 +30,8 @@ export class OutageWatch {
   }
 
   /** @param sentAtMs when the successful query was sent, on the monotonic clock. */
-  noteAnswer(askedMs: number): void {
-    if (this.#beganMs === null || askedMs - this.#lastFailureMs < settledMs) return;
+  noteAnswer(sentAtMs: number): void {
+    if (this.#beganMs === null || sentAtMs - this.#lastFailureMs < settledMs) return;
     const outageS = Math.round((this.#lastFailureMs - this.#beganMs) / 1_000);
     this.#beganMs = null;
     this.#logger.info(storeMessages.logRecovered(), { outageS });

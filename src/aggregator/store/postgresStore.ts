@@ -54,11 +54,11 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
 
 /** Wraps the pool so that connection failures are logged and reject with `StoreUnreachableError`. */
 function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool {
-  const noting = async <T>(ask: () => Promise<T>): Promise<T> => {
-    const askedMs = clock.monotonicMs();
+  const noting = async <T>(run: () => Promise<T>): Promise<T> => {
+    const sentAtMs = clock.monotonicMs();
     try {
-      const answer = await ask();
-      watch.noteAnswer(askedMs);
+      const answer = await run();
+      watch.noteAnswer(sentAtMs);
       return answer;
     } catch (error) {
       if (!isAway(error)) throw error;

@@ -188,11 +188,11 @@ class PatientConnection implements DatabaseConnection {
   }
 }
 
-async function patiently<T>(ask: () => Promise<T>): Promise<T> {
+async function patiently<T>(run: () => Promise<T>): Promise<T> {
   const startedMs = performance.now();
   for (;;) {
     try {
-      return await ask();
+      return await run();
     } catch (error) {
       if (!isBusy(error) || performance.now() - startedMs >= patienceMs) throw error;
     }

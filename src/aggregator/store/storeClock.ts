@@ -11,13 +11,13 @@ const slowMs = 2_000;
  */
 export class StoreClock implements Clock {
   readonly #machine: Clock;
-  readonly #ask: (() => Promise<number>) | null;
+  readonly #readDatabaseTime: (() => Promise<number>) | null;
   #seen: { readonly timeMs: number; readonly atMs: number } | null = null;
 
   /** @param readDatabaseTime returns the database's time in epoch milliseconds. `null` for SQLite. */
-  constructor(machine: Clock, ask: (() => Promise<number>) | null) {
+  constructor(machine: Clock, readDatabaseTime: (() => Promise<number>) | null) {
     this.#machine = machine;
-    this.#ask = ask;
+    this.#readDatabaseTime = readDatabaseTime;
   }
 
   now(): number {
@@ -35,10 +35,10 @@ export class StoreClock implements Clock {
 
   /** Synchronizes with the database. If that fails, it rejects and the clock keeps running. */
   async renew(): Promise<void> {
-    if (this.#ask === null) return;
-    const askedMs = this.#machine.monotonicMs();
-    const timeMs = await this.#ask();
-    const tookMs = this.#machine.monotonicMs() - askedMs;
-    if (this.#seen === null || tookMs <= slowMs) this.#seen = { timeMs, atMs: askedMs + tookMs / 2 };
+    if (this.#readDatabaseTime === null) return;
+    const sentAtMs = this.#machine.monotonicMs();
+    const timeMs = await this.#readDatabaseTime();
+    const tookMs = this.#machine.monotonicMs() - sentAtMs;
+    if (this.#seen === null || tookMs <= slowMs) this.#seen = { timeMs, atMs: sentAtMs + tookMs / 2 };
   }
 }

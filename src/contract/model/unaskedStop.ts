@@ -41,7 +41,7 @@ export interface SeenStop {
  * Returns whether a task explains a stop: it ran at about that time and stops either the guest or all guests of its
  * node.
  */
-export function asksForStop(
+export function explainsStop(
   { type, vmid, node, startMs, endMs }: StoppingTask,
   stop: SeenStop,
   nowMs: number,

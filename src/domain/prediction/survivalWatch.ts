@@ -96,7 +96,7 @@ export class SurvivalWatch implements Disposable {
     const nodes = nodesToLose(picture);
     const foreseen: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
-    let ask: ReturnType<typeof foreseeLosses> | null = null;
+    let predict: ReturnType<typeof foreseeLosses> | null = null;
     const step = (): void => {
       const node = nodes[foreseen.length];
       if (node === undefined) {
@@ -107,8 +107,8 @@ export class SurvivalWatch implements Disposable {
         return;
       }
       // Preparing a large snapshot takes a task of its own.
-      if (ask === null) ask = foreseeLosses(picture);
-      else foreseen.push(ask([node]));
+      if (predict === null) predict = foreseeLosses(picture);
+      else foreseen.push(predict([node]));
       this.#next(clusterId, 0, step);
     };
     this.#next(clusterId, 0, step);

@@ -6,7 +6,7 @@ import { taskAt } from '../../domain/model/taskAddress.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
-import { askModal, showError } from '../messages.ts';
+import { showModal, showError } from '../messages.ts';
 import type { Services } from '../services.ts';
 
 /**
@@ -94,7 +94,7 @@ async function runConnectionVerb(
         return;
       }
       const turnOff = tlsPromptMessages.disableHttpsButton();
-      if ((await askModal(plain.question, plain.detail, turnOff)) === turnOff)
+      if ((await showModal(plain.question, plain.detail, turnOff)) === turnOff)
         await services.registry.save(plain.changed);
       return;
     }
@@ -105,7 +105,7 @@ async function runConnectionVerb(
         await showError(tlsPromptMessages.ambiguousNode({ name: plainText(setting.name, 60) }));
         return;
       }
-      const answer = await askModal(
+      const answer = await showModal(
         endpoint === undefined
           ? tlsPromptMessages.disableVerifyQuestion({ name: setting.name })
           : tlsPromptMessages.disableVerifyAtQuestion({ name: setting.name, endpoint }),

@@ -35,12 +35,12 @@ export async function pickServer(
 }
 
 /** Calls the aggregator, and converts any failure into a user-facing error that names it. */
-export async function askServer<T>(
+export async function callServer<T>(
   { intent, name }: PickedServer,
-  ask: (intent: IntentClient) => Promise<T>,
+  call: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   try {
-    return await ask(intent);
+    return await call(intent);
   } catch (error) {
     throw new OperatorError(intentSentence(error, name));
   }

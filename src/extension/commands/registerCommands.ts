@@ -80,7 +80,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./row/copyRow.ts')).copyClusterSummary(services, argument),
   );
   on('proxbox.cluster.whatIf', async (argument, all) =>
-    (await import('./foresight/askWhatIf.ts')).askWhatIf(services, pages, argument, all),
+    (await import('./foresight/askWhatIf.ts')).openWhatIf(services, pages, argument, all),
   );
   on('proxbox.node.maintenanceReadiness', async (argument) =>
     (await import('./foresight/checkMaintenance.ts')).checkMaintenance(services, pages, argument),
@@ -217,7 +217,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToRollBack()));
     if (id !== undefined)
-      await (await import('./deletion/askForRollback.ts')).askForRollback(await write.load(), pages, id);
+      await (await import('./deletion/askForRollback.ts')).requestRollback(await write.load(), pages, id);
   });
   on('proxbox.guest.compareSnapshots', async (argument) => {
     const id =

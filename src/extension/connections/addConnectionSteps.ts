@@ -7,9 +7,9 @@ import {
   verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
-import { askPick, askText, type PickItem, type StepAnswer, type WizardStep } from './quickSteps.ts';
+import { showPickStep, showInputStep, type PickItem, type StepAnswer, type WizardStep } from './quickSteps.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { askTokenId, askTokenSecret } from './tokenQuestions.ts';
+import { promptForTokenId, promptForTokenSecret } from './tokenQuestions.ts';
 
 /** The input steps of the connection wizard: type, address, TLS settings and credentials. */
 
@@ -42,7 +42,7 @@ const kinds: readonly PickItem<ConnectionDraft['kind']>[] = [
 
 export const kindStep: Step = async (draft, position) =>
   settle(
-    await askPick(
+    await showPickStep(
       position,
       connectionSetupMessages.selectKind(),
       // List the current choice first, so that Enter keeps it.
@@ -56,7 +56,7 @@ export const kindStep: Step = async (draft, position) =>
 
 export const aggregatorAddressStep: Step = async (draft, position) =>
   settle(
-    await askText(position, {
+    await showInputStep(position, {
       prompt: connectionSetupMessages.aggregatorAddressPrompt(),
       placeholder: 'aggregator.example.net:8800',
       value: draft.host === '' ? '' : `${draft.host}:${draft.port}`,
@@ -73,7 +73,7 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
 
 export const useHttpsStep: Step = async (draft, position) =>
   settle(
-    await askPick(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
+    await showPickStep(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
       ...ordered(draft.useHttps, {
         on: {
           label: tlsPromptMessages.useHttps(),
@@ -94,7 +94,7 @@ export const useHttpsStep: Step = async (draft, position) =>
 
 export const verifySslStep: Step = async (draft, position) =>
   settle(
-    await askPick<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
+    await showPickStep<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
       ...(verifiesSsl(draft) === null
         ? [{ label: tlsPromptMessages.keepSettings(), description: mixedText(draft), value: 'keep' as const }]
         : []),
@@ -124,7 +124,7 @@ function mixedText({ nodes }: ConnectionDraft): string {
 
 export const nodesStep: Step = async (draft, position) =>
   settle(
-    await askText(position, {
+    await showInputStep(position, {
       prompt: connectionSetupMessages.nodesPrompt(),
       placeholder: 'pve1.example.net, pve2.example.net:8006',
       value: draft.nodes.map(({ host, port }) => `${host}:${port}`).join(', '),
@@ -146,7 +146,7 @@ export const nodesStep: Step = async (draft, position) =>
  */
 export const deadlineStep: Step = async (draft, position) =>
   settle(
-    await askText(position, {
+    await showInputStep(position, {
       prompt: connectionSetupMessages.timeoutPrompt(),
       value: String(draft.callDeadlineSeconds ?? 5),
       check: (text) =>
@@ -163,7 +163,7 @@ export const deadlineStep: Step = async (draft, position) =>
 
 export const keyStep: Step = async (draft, position) =>
   settle(
-    await askText(position, {
+    await showInputStep(position, {
       prompt: connectionSetupMessages.keyPrompt(),
       password: true,
       check: (text) => (text.length === 0 ? connectionSetupMessages.keyRequired() : null),
@@ -174,7 +174,7 @@ export const keyStep: Step = async (draft, position) =>
   );
 
 export const tokenIdStep: Step = async (draft, position) =>
-  settle(await askTokenId(position, draft.tokenId), (answer) => {
+  settle(await promptForTokenId(position, draft.tokenId), (answer) => {
     const whole = typeof answer === 'string' ? null : answer;
     draft.tokenId = typeof answer === 'string' ? answer : answer.id;
     if (whole !== null) draft.secret = whole.secret;
@@ -182,7 +182,7 @@ export const tokenIdStep: Step = async (draft, position) =>
   });
 
 export const tokenSecretStep: Step = async (draft, position) =>
-  settle(await askTokenSecret(position, draft.tokenId), ({ id, secret }) => {
+  settle(await promptForTokenSecret(position, draft.tokenId), ({ id, secret }) => {
     draft.tokenId = id;
     draft.secret = secret;
   });

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { askModal, withNotice } from '../messages.ts';
+import { showModal, withNotice } from '../messages.ts';
 import type { ConnectionSecret, SecretReading } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
@@ -30,8 +30,8 @@ import { nodeTrustStep } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from './probeConnection.ts';
 import {
-  askPick,
-  askText,
+  showPickStep,
+  showInputStep,
   type PickItem,
   runWizard,
   type StepAnswer,
@@ -62,8 +62,8 @@ interface WizardState {
 /** Determines which steps run. */
 export interface WizardScope {
   readonly title: string;
-  readonly askKind: boolean;
-  readonly askSecret: boolean;
+  readonly includeKindStep: boolean;
+  readonly includeSecretSteps: boolean;
 }
 
 /**
@@ -98,17 +98,17 @@ export async function runConnectionWizard(
     });
   };
   return runWizard(scope.title, state, ({ draft: current }) => [
-    ...(scope.askKind ? [onDraft(kindStep)] : []),
+    ...(scope.includeKindStep ? [onDraft(kindStep)] : []),
     ...addressSteps(current, scope).map(onDraft),
-    ...(scope.askSecret ? secretSteps(current).map(onDraft) : []),
+    ...(scope.includeSecretSteps ? secretSteps(current).map(onDraft) : []),
     probe,
     ...(current.kind === 'proxmox' ? [nodes] : []),
-    ...(current.kind === 'proxmox' && !scope.askKind ? [onDraft(deadlineStep)] : []),
+    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [onDraft(deadlineStep)] : []),
     onDraft(nameStep(state)),
   ]);
 }
 
-function addressSteps(draft: ConnectionDraft, { askKind }: WizardScope): WizardStep<ConnectionDraft>[] {
+function addressSteps(draft: ConnectionDraft, { includeKindStep }: WizardScope): WizardStep<ConnectionDraft>[] {
   switch (draft.kind) {
     case 'demo':
       return [];
@@ -118,7 +118,7 @@ function addressSteps(draft: ConnectionDraft, { askKind }: WizardScope): WizardS
         ? [aggregatorAddressStep, useHttpsStep, verifySslStep]
         : [aggregatorAddressStep, useHttpsStep];
     case 'proxmox':
-      return askKind ? [newNodesStep] : [nodesStep, verifySslStep];
+      return includeKindStep ? [newNodesStep] : [nodesStep, verifySslStep];
   }
 }
 
@@ -151,7 +151,7 @@ async function probeStep(
       return 'next';
     }
     const failure = failureOf(state.draft, probe);
-    const choice = await askChoice(position, failure);
+    const choice = await promptAfterFailure(position, failure);
     if (choice === 'back' || choice === 'cancelled') return choice;
     const next = await applyChoice(choice.value, state.draft, failure.error);
     if (next !== null) return next;
@@ -159,7 +159,7 @@ async function probeStep(
 }
 
 /** Prompts for what to do after a failed test. A quick pick shows only one line, so an item opens the full message. */
-async function askChoice(
+async function promptAfterFailure(
   position: StepPosition,
   { what, more, error }: Failure,
 ): Promise<StepAnswer<ProbeChoice>> {
@@ -172,10 +172,10 @@ async function askChoice(
   // Proxmox nodes have self-signed certificates by default, so trusting one is the default choice.
   const items = error?.certificate ? [...choices, explain] : [explain, ...choices];
   for (;;) {
-    const answer = await askPick<ProbeChoice | 'explain'>(position, what, items);
+    const answer = await showPickStep<ProbeChoice | 'explain'>(position, what, items);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value !== 'explain') return { value: answer.value };
-    await askModal(what, more);
+    await showModal(what, more);
   }
 }
 
@@ -215,7 +215,7 @@ async function applyChoice(
     }
     case 'unverified': {
       const connect = tlsPromptMessages.connectUnverifiedButton();
-      const answer = await askModal(
+      const answer = await showModal(
         tlsPromptMessages.connectUnverifiedQuestion(),
         tlsPromptMessages.unverifiedWarning(),
         connect,
@@ -340,7 +340,7 @@ function proposeNames(draft: ConnectionDraft, probe: ProbeResult): void {
 
 function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
   return async (draft, position) => {
-    const answer = await askText(position, {
+    const answer = await showInputStep(position, {
       prompt: [...describeProbe(state.probe), connectionSetupMessages.namePrompt()].join(' '),
       value: draft.name,
       check: (text) =>

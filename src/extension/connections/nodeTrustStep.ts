@@ -11,7 +11,7 @@ import {
 import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedCluster, ProbedEndpoint, ProbeResult } from './probeConnection.ts';
-import { askPick, type PickItem, type StepPosition } from './quickSteps.ts';
+import { showPickStep, type PickItem, type StepPosition } from './quickSteps.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
 
@@ -35,7 +35,7 @@ export async function nodeTrustStep(
   if (choices.length < 2) return back;
   const typed = { nodes: draft.nodes, ca: draft.ca };
   for (;;) {
-    const answer = await askPick(position, questionOf(cluster, addresses), choices);
+    const answer = await showPickStep(position, questionOf(cluster, addresses), choices);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value === 'typed') return 'next';
     if (answer.value === 'authority') {

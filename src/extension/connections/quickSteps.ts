@@ -22,7 +22,7 @@ export interface PickItem<T> extends vscode.QuickPickItem {
 }
 
 /** Shows a quick pick step. It stays open when it loses focus, so that the user can copy a value from elsewhere. */
-export function askPick<T>(
+export function showPickStep<T>(
   position: StepPosition,
   placeholder: string,
   items: readonly PickItem<T>[],
@@ -65,7 +65,7 @@ export interface TextQuestion {
 }
 
 /** Shows an input box step. */
-export function askText(position: StepPosition, question: TextQuestion): Promise<StepAnswer<string>> {
+export function showInputStep(position: StepPosition, question: TextQuestion): Promise<StepAnswer<string>> {
   const box = vscode.window.createInputBox();
   putWords(box, { title: position.title, prompt: question.prompt });
   box.step = position.step;

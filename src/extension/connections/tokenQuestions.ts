@@ -1,6 +1,6 @@
 import { isPveTokenId, type PveToken, parsePveToken } from '../../contract/pveToken.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
-import { askText, type StepAnswer, type StepPosition } from './quickSteps.ts';
+import { showInputStep, type StepAnswer, type StepPosition } from './quickSteps.ts';
 
 /** Wizard prompts for the ID and secret of a Proxmox API token. */
 
@@ -11,11 +11,11 @@ const endsWithSecret = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}[
  * Prompts for a token ID. If the user pastes a full token, it is accepted immediately so that the secret does not
  * stay visible.
  */
-export async function askTokenId(
+export async function promptForTokenId(
   position: StepPosition,
   value: string,
 ): Promise<StepAnswer<string | PveToken>> {
-  const answer = await askText(position, {
+  const answer = await showInputStep(position, {
     prompt: connectionSetupMessages.tokenIdPrompt(),
     placeholder: 'ops@pve!console',
     value,
@@ -28,8 +28,8 @@ export async function askTokenId(
 }
 
 /** Prompts for a token's secret. A full token also replaces the ID. */
-export async function askTokenSecret(position: StepPosition, id: string): Promise<StepAnswer<PveToken>> {
-  const answer = await askText(position, {
+export async function promptForTokenSecret(position: StepPosition, id: string): Promise<StepAnswer<PveToken>> {
+  const answer = await showInputStep(position, {
     prompt: connectionSetupMessages.tokenSecretPrompt({ id }),
     password: true,
     check: secretFault,

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { ClusterAuthority } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
-import { askModal } from '../messages.ts';
+import { showModal } from '../messages.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 
 /** Dialogs that ask the user whether to trust a certificate or a certificate authority. */
@@ -74,7 +74,7 @@ async function confirm(
 ): Promise<boolean> {
   const copy = tlsPromptMessages.copyFingerprint();
   for (;;) {
-    const answer = await askModal(question, lines.join('\n'), trust, copy);
+    const answer = await showModal(question, lines.join('\n'), trust, copy);
     if (answer !== copy) return answer === trust;
     await vscode.env.clipboard.writeText(copied);
   }

@@ -11,9 +11,9 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
   const active = registry.active.get(connectionId);
   if (active === undefined) return null;
   const { intent, setting } = active;
-  const worded = async <T>(ask: Promise<T>): Promise<T> => {
+  const worded = async <T>(pending: Promise<T>): Promise<T> => {
     try {
-      return await ask;
+      return await pending;
     } catch (error) {
       const sentence = intentSentence(error, setting.name);
       throw error instanceof RefusedByServer

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { askModal, putWords } from '../messages.ts';
+import { showModal, putWords } from '../messages.ts';
 
 /**
  * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never
@@ -13,7 +13,7 @@ export function confirmed(confirmation: Confirmation): Promise<boolean> {
 
 async function confirmedModally(confirmation: Extract<Confirmation, { kind: 'modal' }>): Promise<boolean> {
   const { title, detail, button } = confirmation;
-  return (await askModal(title, detail, button)) === button;
+  return (await showModal(title, detail, button)) === button;
 }
 
 function confirmedByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {

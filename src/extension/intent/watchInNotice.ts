@@ -51,7 +51,7 @@ export function watchInNotice(title: string, work: WatchedWork): Promise<'ended'
         },
         { cancellable: progress.cancel !== undefined },
       ),
-    ask: (watchedMs) =>
+    prompt: (watchedMs) =>
       showWarning(
         longWatchSentence(who, formatDuration(watchedMs)),
         ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),

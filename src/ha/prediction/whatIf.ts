@@ -74,9 +74,9 @@ interface Read {
   readonly leftAlone: ReadonlyMap<string, string>;
 }
 
-function foresee(read: Read, asked: readonly string[]): WhatIf {
+function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   const { picture, services, ties, missing, unmanaged } = read;
-  const gone = new Set(asked);
+  const gone = new Set(nodeNames);
   const lost = [...gone];
   const strangers = lost.filter((name) => picture.nodes.every((node) => node.name !== name));
   const unknowns = [...strangers.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];

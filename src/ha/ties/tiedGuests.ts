@@ -38,21 +38,21 @@ export class TiedGuests {
 
   /** Checks whether a guest could start on a node after its current node has failed. */
   start(sid: string, node: string): TieJudgement {
-    return judged(this.#ask(sid, node, startReasons));
+    return judged(this.#check(sid, node, startReasons));
   }
 
   /** Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart. */
   move(sid: string, node: string): TieJudgement {
-    return judged(this.#ask(sid, node, moveReasons));
+    return judged(this.#check(sid, node, moveReasons));
   }
 
-  #ask(sid: string, node: string, ask: typeof startReasons): Reasons {
+  #check(sid: string, node: string, check: typeof startReasons): Reasons {
     const guest = this.#guests.get(sid);
     const ties = guest?.ties ?? null;
     if (guest === undefined || ties === null)
       return { against: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
     if (guest.node === node) return { against: [], unknown: [], notes: [] };
-    const reasons = ask({
+    const reasons = check({
       kind: guest.kind,
       isTemplate: guest.template,
       from: guest.node,

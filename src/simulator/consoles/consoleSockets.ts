@@ -160,7 +160,7 @@ export class ConsoleSockets {
     return new SimulatedTerminal(
       {
         hostname: guest?.name ?? node?.name ?? 'localhost',
-        asksLogin: guest !== null || ticket.user !== 'root@pam',
+        requiresLogin: guest !== null || ticket.user !== 'root@pam',
         upSinceMs: guest?.startedAtMs ?? node?.bootedAtMs ?? now(),
         now,
       },

@@ -2,7 +2,7 @@
 export interface TerminalPlace {
   readonly hostname: string;
   /** Whether a login prompt is shown. A root session on a node has none. */
-  readonly asksLogin: boolean;
+  readonly requiresLogin: boolean;
   readonly upSinceMs: number;
   readonly now: () => number;
 }
@@ -32,8 +32,8 @@ export class SimulatedTerminal {
     this.#place = place;
     this.#write = write;
     this.#onEnd = onEnd;
-    this.#mode = place.asksLogin ? 'name' : 'shell';
-    if (place.asksLogin) write('\r\nThis is a simulation: any name and password will do.\r\n\r\n');
+    this.#mode = place.requiresLogin ? 'name' : 'shell';
+    if (place.requiresLogin) write('\r\nThis is a simulation: any name and password will do.\r\n\r\n');
     this.#prompt();
   }
 
@@ -100,7 +100,7 @@ export class SimulatedTerminal {
 
   #leave(): void {
     this.#write('logout\r\n');
-    if (!this.#place.asksLogin) {
+    if (!this.#place.requiresLogin) {
       this.#onEnd();
       return;
     }

@@ -4,7 +4,7 @@ import type { Task } from '../world/tasks.ts';
 import { type WriteContext, word } from './writeContext.ts';
 
 /** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
-export function askHaToStart(context: WriteContext, guest: GuestWorld): string {
+export function requestHaStart(context: WriteContext, guest: GuestWorld): string {
   return wish(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA start for ${word(guest.type)} ${guest.vmid}`);
@@ -17,7 +17,7 @@ export function askHaToStart(context: WriteContext, guest: GuestWorld): string {
  * Stops a guest through HA: the task only queues a command. The manager sets the requested state when it follows the command, so
  * nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
  */
-export function askHaToStop(context: WriteContext, guest: GuestWorld, timeoutS: number): string {
+export function requestHaStop(context: WriteContext, guest: GuestWorld, timeoutS: number): string {
   return wish(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${word(guest.type)} ${guest.vmid}`);
@@ -27,7 +27,7 @@ export function askHaToStop(context: WriteContext, guest: GuestWorld, timeoutS: 
 }
 
 /** Moves a guest through HA. The manager silently drops a request that it cannot fulfill. */
-export function askHaForMove(context: WriteContext, guest: GuestWorld, target: string): string {
+export function requestHaMove(context: WriteContext, guest: GuestWorld, target: string): string {
   return wish(context, guest, 'hamigrate', (task) => {
     const sid = sidOf(guest);
     const command = `migrate ${sid} ${target}`;

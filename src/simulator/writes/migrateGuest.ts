@@ -17,7 +17,7 @@ import { type ClusterWorld, type GuestWorld, moveGuest } from '../world/model.ts
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
-import { askHaForMove } from './askHa.ts';
+import { requestHaMove } from './askHa.ts';
 import { needDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
 import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
@@ -98,7 +98,7 @@ export function migrateGuest(context: WriteContext): string {
   const missing = missingStorages(view.cluster, guest, target).find((name) => storageFor(name) === name);
   if (missing !== undefined)
     throw new PveError(500, `storage '${missing}' is not available on node '${target}'\n`);
-  if (isManaged(view.cluster.store, guest)) return askHaForMove(context, guest, target);
+  if (isManaged(view.cluster.store, guest)) return requestHaMove(context, guest, target);
   return startMigration(context, {
     guest,
     source: view.nodeOf(guest),

@@ -8,7 +8,7 @@ import { missingBridge } from '../world/migration.ts';
 import type { GuestWorld } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
-import { askHaToStart, askHaToStop } from './askHa.ts';
+import { requestHaStart, requestHaStop } from './askHa.ts';
 import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
 
 type Action = 'start' | 'stop' | 'shutdown' | 'reboot' | 'reset';
@@ -56,7 +56,7 @@ export function power(context: WriteContext, action: Action): string {
   if (typeof guest === 'string') return guest;
   checkAtCall(guest, action);
   if (action !== 'reboot' && action !== 'reset' && isManaged(context.view.cluster.store, guest))
-    return askHa(context, guest, action);
+    return requestHaAction(context, guest, action);
   switch (action) {
     case 'start':
       return start(context, guest, context.user);
@@ -70,12 +70,12 @@ export function power(context: WriteContext, action: Action): string {
   }
 }
 
-function askHa(context: WriteContext, guest: GuestWorld, action: 'start' | 'stop' | 'shutdown'): string {
+function requestHaAction(context: WriteContext, guest: GuestWorld, action: 'start' | 'stop' | 'shutdown'): string {
   const { params } = context;
-  if (action === 'start') return askHaToStart(context, guest);
+  if (action === 'start') return requestHaStart(context, guest);
   if (params['overrule-shutdown'] === '1')
     throw parameterError({ 'overrule-shutdown': 'Not applicable for HA resources.' });
-  return askHaToStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
+  return requestHaStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
 }
 
 /** Returns the guest, or a failing task for actions that look the guest up only in their task. */

@@ -87,10 +87,10 @@ function changeBanners(reading: ComparisonReading): Banner[] {
           requestPageMessages.guestChanged(),
           changes
             .slice(0, 3)
-            .map(({ key, when_asked: asked, now }) =>
+            .map(({ key, when_asked: requested, now }) =>
               requestPageMessages.keyChanged({
                 key: plainText(key, 40),
-                before: show(asked),
+                before: show(requested),
                 after: show(now),
               }),
             )

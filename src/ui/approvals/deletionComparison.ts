@@ -69,8 +69,8 @@ function changedKeys(changes: DeletionComparison['changes']): Block {
       { title: requestPageMessages.atRequest(), isNeeded: true },
       { title: requestPageMessages.current(), isNeeded: true },
     ],
-    rows: changes.map(({ key, when_asked: asked, now }) => ({
-      cells: [plainText(key, 60), show(asked), show(now)],
+    rows: changes.map(({ key, when_asked: requested, now }) => ({
+      cells: [plainText(key, 60), show(requested), show(now)],
     })),
   };
 }
@@ -79,7 +79,7 @@ function changedKeys(changes: DeletionComparison['changes']): Block {
 export function comparisonTexts(
   request: DeletionRequest,
   comparison: DeletionComparison,
-): { readonly asked: string; readonly now: string } {
+): { readonly requested: string; readonly now: string } {
   const config = request.metadata_snapshot?.config ?? {};
   const changed = new Map(comparison.changes.map((change) => [change.key, change]));
   const keys = [...new Set([...Object.keys(config), ...changed.keys()])].sort();
@@ -97,7 +97,7 @@ export function comparisonTexts(
         ? [`# ${requestPageMessages.currentUnavailable()}`]
         : side('now');
   return {
-    asked: `${[head, `# ${requestPageMessages.atRequest()}`, ...side('when_asked')].join('\n')}\n`,
+    requested: `${[head, `# ${requestPageMessages.atRequest()}`, ...side('when_asked')].join('\n')}\n`,
     now: `${[head, `# ${requestPageMessages.current()}`, ...ended].join('\n')}\n`,
   };
 }

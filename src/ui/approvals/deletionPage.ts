@@ -215,7 +215,7 @@ export function deletionContent(facts: DeletionFacts): PageContent {
     banners: deletionBanners(request, comparison, failure),
     summary: state.label,
     blocks: [
-      { id: 'asked', ...text(askedLine(request, serverNowMs, facts.clockOffsetMs)) },
+      { id: 'asked', ...text(requestLine(request, serverNowMs, facts.clockOffsetMs)) },
       { id: 'buttons', ...buttons(...decisions(request), shutDownButton(facts)) },
       section(
         'lost',
@@ -255,7 +255,7 @@ function lossTitle({ state, outcome }: DeletionRequest): string {
 }
 
 /** Returns the line with the requester, the reason and a countdown to the expiration. */
-function askedLine(request: DeletionRequest, serverNowMs: number, clockOffsetMs: number): Line {
+function requestLine(request: DeletionRequest, serverNowMs: number, clockOffsetMs: number): Line {
   const { expires_at: expiresAtS, state } = request;
   const reason =
     request.reason === null

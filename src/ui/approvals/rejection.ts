@@ -16,8 +16,8 @@ export function rejectionQuestion(requests: readonly DeletionRequest[]): {
   readonly prompt: string;
 } {
   const guests = requests.map(guestLabel);
-  const askers = [...new Set(requests.map(({ requested_by: asker }) => nameOf(asker)))];
-  const prompt = approvalViewMessages.rejectPrompt({ requesters: askers.join(', ') });
+  const requesters = [...new Set(requests.map(({ requested_by: requester }) => nameOf(requester)))];
+  const prompt = approvalViewMessages.rejectPrompt({ requesters: requesters.join(', ') });
   const [first] = requests;
   if (requests.length === 1 && first !== undefined)
     return { title: wordsOf(first).rejectTitle({ guest: guestLabel(first) }), prompt };

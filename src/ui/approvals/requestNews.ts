@@ -75,13 +75,13 @@ export class RequestNews {
       );
     });
     return [
-      ...(first === undefined ? [] : [tell(askedText(shown(first), others.length), first)]),
+      ...(first === undefined ? [] : [tell(requestedText(shown(first), others.length), first)]),
       ...decided.map((request) => tell(decidedText(shown(request)), request)),
     ];
   }
 }
 
-function askedText(request: DeletionRequest, otherCount: number): string {
+function requestedText(request: DeletionRequest, otherCount: number): string {
   const guest = withSnapshot(guestLabel(request), request);
   return [
     wordsOf(request).requested({ requester: nameOf(request.requested_by), guest }),

@@ -83,10 +83,10 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
       // Each list can fail independently. A failed list keeps its previous rows.
       const faults: string[] = [];
       const reported = async <Row>(
-        ask: Promise<Page<Row>>,
+        request: Promise<Page<Row>>,
         known: readonly Row[] = [],
       ): Promise<readonly Row[]> =>
-        ask.then(
+        request.then(
           (page) => page.rows,
           (error: unknown) => {
             faults.push(intentSentence(error, name));

@@ -23,7 +23,7 @@ export interface LongWatchOptions {
   /** Shows the progress until the promise resolves. */
   readonly show: (until: Promise<unknown>) => PromiseLike<unknown>;
   /** Shows the prompt. Resolves with `undefined` if the user dismisses it. */
-  readonly ask: (watchedMs: number) => PromiseLike<LongWatchButton | undefined>;
+  readonly prompt: (watchedMs: number) => PromiseLike<LongWatchButton | undefined>;
   readonly openLog: () => PromiseLike<unknown>;
 }
 
@@ -33,7 +33,7 @@ export interface LongWatchOptions {
  * must not stop the watch. `stopped` means that the outcome is unknown.
  */
 export async function watchLong(options: LongWatchOptions): Promise<'ended' | 'stopped'> {
-  const { clock, limitMs, ended, show, ask, openLog } = options;
+  const { clock, limitMs, ended, show, prompt, openLog } = options;
   const beganMs = clock.monotonicMs();
   let isOver = false;
   let stop = (): void => undefined;
@@ -41,17 +41,17 @@ export async function watchLong(options: LongWatchOptions): Promise<'ended' | 's
     stop = () => resolve('stopped');
     void ended.then(() => resolve('ended'));
   });
-  const askOnce = async (): Promise<void> => {
-    const choice = await ask(clock.monotonicMs() - beganMs);
+  const promptOnce = async (): Promise<void> => {
+    const choice = await prompt(clock.monotonicMs() - beganMs);
     // The prompt can still be visible after the operation has finished, and its button must still open the log.
     if (choice === runStateMessages.openTaskLog()) await openLog();
     if (isOver) return;
-    if (choice === runStateMessages.openTaskLog()) return askOnce();
+    if (choice === runStateMessages.openTaskLog()) return promptOnce();
     if (choice === runStateMessages.stopWatching()) stop();
-    if (choice === runStateMessages.keepWaiting()) timer = askLater();
+    if (choice === runStateMessages.keepWaiting()) timer = schedulePrompt();
   };
-  const askLater = (): Disposable => clock.setTimeout(() => void askOnce(), limitMs);
-  let timer = askLater();
+  const schedulePrompt = (): Disposable => clock.setTimeout(() => void promptOnce(), limitMs);
+  let timer = schedulePrompt();
   await show(over);
   isOver = true;
   timer.dispose();

@@ -49,7 +49,7 @@ export function knownTasks(picture: {
   readonly requests: readonly DeletionRequest[];
 }): KnownTask[] {
   const { connectionId, nameCluster } = picture;
-  const asked = picture.requests.flatMap((request) => {
+  const requestTasks = picture.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];
     const guest = guestLabel({ ...request, cluster: nameCluster(address.cluster) });
@@ -71,7 +71,7 @@ export function knownTasks(picture: {
           ],
     ),
   );
-  return [...asked, ...applied].sort((a, b) => begunS(b) - begunS(a));
+  return [...requestTasks, ...applied].sort((a, b) => begunS(b) - begunS(a));
 }
 
 /** Returns the title of a task's log document: "qmclone 9000 on pve1". */

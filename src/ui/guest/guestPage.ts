@@ -72,8 +72,8 @@ class GuestPage extends BasePage implements ConsolePage {
         }),
       );
     this.#detail = reading(detailMs, () => this.#readDetail());
-    this.#facts = reading(factsMs, () => this.#ask(routes.guestFacts));
-    this.#backups = reading(factsMs, () => this.#ask(routes.guestBackups));
+    this.#facts = reading(factsMs, () => this.#request(routes.guestFacts));
+    this.#backups = reading(factsMs, () => this.#request(routes.guestBackups));
     this.#desk = desk;
     this.owned.add(
       desk.onDidChange(() => {
@@ -126,7 +126,7 @@ class GuestPage extends BasePage implements ConsolePage {
     for (const reading of [this.#detail, this.#facts, this.#backups]) reading.setVisible(isVisible);
   }
 
-  async #ask<Reply extends z.ZodType>(
+  async #request<Reply extends z.ZodType>(
     row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
   ): Promise<z.output<Reply>> {
     const { cluster, vmid, connection } = this.#server();

@@ -136,11 +136,11 @@ export class GuestView {
     };
   }
 
-  #explained(clusterId: string | null, isAsked: boolean): GuestPageModel['ha']['placement'] {
+  #explained(clusterId: string | null, isExpanded: boolean): GuestPageModel['ha']['placement'] {
     const resourceId = this.#model.resourceIdOf(this.id);
     const resource = resourceId === undefined ? undefined : this.#model.resource(resourceId);
     if (clusterId === null || resource === undefined) return null;
-    return isAsked ? this.#placement.explain(clusterId, resource.sid) : 'folded';
+    return isExpanded ? this.#placement.explain(clusterId, resource.sid) : 'folded';
   }
 
   /** Ignores a late response that belongs to another guest. */

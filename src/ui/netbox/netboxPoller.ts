@@ -41,7 +41,7 @@ const failedForMs = 60_000;
 const objectsForMs = 600_000;
 
 /** When the expensive requests were last sent to a server. */
-interface Asked {
+interface RequestHistory {
   objectsAtMs: number;
   /** The time of the last attempt, whether or not it succeeded. */
   comparedAtMs: number;
@@ -51,27 +51,27 @@ interface Asked {
 
 /** Polls the NetBox state of every server that syncs one. It requests comparisons only while a view shows them. */
 export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> {
-  readonly #asked = new Map<string, Asked>();
+  readonly #history = new Map<string, RequestHistory>();
 
   /** Compares Proxmox with NetBox. Never rejects. */
   async compare(connectionId: string): Promise<void> {
     const connection = this.connection(connectionId);
     const before = this.known.get(connectionId);
     if (connection === undefined || before === undefined || before.isComparing) return;
-    const asked = this.#askedOf(connectionId);
-    asked.comparedAtMs = this.clock.now();
+    const history = this.#historyOf(connectionId);
+    history.comparedAtMs = this.clock.now();
     this.#put({ ...before, isComparing: true });
     const found = await this.#try(connection, async () => ({
       difference: await connection.netbox.difference(),
       comparedAtMs: this.clock.now(),
     }));
-    asked.comparisonFailure = found.failure ?? null;
+    history.comparisonFailure = found.failure ?? null;
     this.#put({ ...(this.known.get(connectionId) ?? before), ...found, isComparing: false });
   }
 
   /** Polls immediately and reloads the NetBox objects. Never rejects. */
   refreshObjects(): Promise<void> {
-    for (const asked of this.#asked.values()) asked.objectsAtMs = 0;
+    for (const history of this.#history.values()) history.objectsAtMs = 0;
     return this.refresh();
   }
 
@@ -90,14 +90,14 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     return isBusy ? busyEveryMs : isWatched ? seenEveryMs : restEveryMs;
   }
 
-  #askedOf(connectionId: string): Asked {
-    const asked = this.#asked.get(connectionId) ?? {
+  #historyOf(connectionId: string): RequestHistory {
+    const history = this.#history.get(connectionId) ?? {
       objectsAtMs: 0,
       comparedAtMs: 0,
       comparisonFailure: null,
     };
-    this.#asked.set(connectionId, asked);
-    return asked;
+    this.#history.set(connectionId, history);
+    return history;
   }
 
   #put(picture: NetBoxPicture): void {
@@ -117,7 +117,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     }
     if (state === null || (before !== undefined && before.state.url !== state.url)) {
       this.known.delete(id);
-      this.#asked.delete(id);
+      this.#history.delete(id);
     }
     if (state !== null) await this.#take(connection, state);
   }
@@ -125,16 +125,16 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
   async #take(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
     const { id, name, netbox } = connection;
     const before = this.known.get(id);
-    const asked = this.#askedOf(id);
+    const history = this.#historyOf(id);
     const nowMs = this.clock.now();
     // After a write to NetBox, the previous comparison is obsolete.
     const isUpdated = before !== undefined && lastWriteOf(before.state) !== lastWriteOf(state);
     const isDue =
       before === undefined ||
-      before.failure !== asked.comparisonFailure ||
+      before.failure !== history.comparisonFailure ||
       isUpdated ||
-      nowMs - asked.objectsAtMs > objectsForMs;
-    if (isDue) asked.objectsAtMs = nowMs;
+      nowMs - history.objectsAtMs > objectsForMs;
+    if (isDue) history.objectsAtMs = nowMs;
     const found = isDue ? await this.#try(connection, async () => ({ objects: await netbox.objects() })) : {};
     const { failure = null } = found;
     this.known.set(id, {
@@ -142,24 +142,24 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
       ...this.known.get(id),
       ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
       ...found,
-      failure: failure ?? asked.comparisonFailure,
+      failure: failure ?? history.comparisonFailure,
       connectionId: id,
       connectionName: name,
       state,
     });
     const isOld =
-      nowMs - asked.comparedAtMs > (asked.comparisonFailure === null ? comparedForMs : failedForMs);
-    const isAsked = this.isWatched && state.running === null && failure === null;
-    if (isAsked && (isUpdated || isOld)) void this.compare(id);
+      nowMs - history.comparedAtMs > (history.comparisonFailure === null ? comparedForMs : failedForMs);
+    const shouldCompare = this.isWatched && state.running === null && failure === null;
+    if (shouldCompare && (isUpdated || isOld)) void this.compare(id);
   }
 
   /** Returns the result of a request, or its error as the `failure` field. */
   async #try<Found extends Partial<NetBoxPicture>>(
     { name }: NetBoxConnection,
-    ask: () => Promise<Found>,
+    request: () => Promise<Found>,
   ): Promise<Partial<NetBoxPicture>> {
     try {
-      return { ...(await ask()), failure: null };
+      return { ...(await request()), failure: null };
     } catch (error) {
       return { failure: intentSentence(error, name) };
     }

@@ -29,7 +29,7 @@ export abstract class ServerPoller<
   protected readonly reading: Poller;
   readonly #connections: DeskOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
-  #asked: ReadonlySet<string> = new Set();
+  #polledIds: ReadonlySet<string> = new Set();
   #watchers = 0;
   readonly #changed = new Emitter<void>();
   readonly onDidChange: Event<void> = this.#changed.event;
@@ -74,7 +74,7 @@ export abstract class ServerPoller<
 
   /** Polls immediately if a server has become reachable since the last poll. */
   connectionsChanged(): void {
-    if (this.#connections().some(({ id, isLive }) => isLive && !this.#asked.has(id))) void this.refresh();
+    if (this.#connections().some(({ id, isLive }) => isLive && !this.#polledIds.has(id))) void this.refresh();
   }
 
   dispose(): void {
@@ -115,7 +115,7 @@ export abstract class ServerPoller<
         });
     }
     const live = connections.filter(({ isLive }) => isLive);
-    this.#asked = new Set(live.map(({ id }) => id));
+    this.#polledIds = new Set(live.map(({ id }) => id));
     await Promise.all(live.map((connection) => this.read(connection)));
     this.announce();
   }

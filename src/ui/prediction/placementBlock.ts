@@ -27,7 +27,7 @@ export function placementBlock(part: PlacementPart): PageBlock {
             { title: placementViewMessages.effect() },
             { title: placementViewMessages.constraint() },
           ],
-          rows: rules.map(({ name, state, text: asks }) => ({ cells: [name, [{ state }], asks] })),
+          rows: rules.map(({ name, state, text: constraint }) => ({ cells: [name, [{ state }], constraint] })),
         }),
     nodes.length === 0
       ? null

@@ -42,7 +42,7 @@ export class AddressSearch implements Disposable {
   readonly #clock: Clock;
   readonly #changed: () => void;
   #wanted: Wanted | null = null;
-  #isAsked = false;
+  #hasResponded = false;
   #answers = new Map<string, GuestSearch>();
   #next: Disposable | null = null;
 
@@ -66,13 +66,13 @@ export class AddressSearch implements Disposable {
     const answers = [...this.#answers.values()];
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
       answers.reduce((all, each) => all + each[part], 0);
-    const [read, asked] = [sum('guestsRead'), sum('guestsAsked')];
+    const [read, total] = [sum('guestsRead'), sum('guestsAsked')];
     if (this.#wanted === null) return null;
-    if (!this.#isAsked) return searchMessages.searchingAddress();
-    if (read >= asked) return null;
+    if (!this.#hasResponded) return searchMessages.searchingAddress();
+    if (read >= total) return null;
     return searchMessages.addressProgress({
       scanned: read.toLocaleString('en'),
-      total: asked.toLocaleString('en'),
+      total: total.toLocaleString('en'),
     });
   }
 
@@ -81,10 +81,10 @@ export class AddressSearch implements Disposable {
     const wanted = addressIn(query);
     if (wanted?.address === this.#wanted?.address && wanted?.cluster === this.#wanted?.cluster) return;
     this.#wanted = wanted;
-    this.#isAsked = false;
+    this.#hasResponded = false;
     this.#answers = new Map();
     this.#next?.dispose();
-    if (wanted !== null) this.#askIn(typingMs);
+    if (wanted !== null) this.#schedule(typingMs);
   }
 
   dispose(): void {
@@ -92,11 +92,11 @@ export class AddressSearch implements Disposable {
     this.#next?.dispose();
   }
 
-  #askIn(pauseMs: number): void {
-    this.#next = this.#clock.setTimeout(() => void this.#ask(), pauseMs);
+  #schedule(pauseMs: number): void {
+    this.#next = this.#clock.setTimeout(() => void this.#search(), pauseMs);
   }
 
-  async #ask(): Promise<void> {
+  async #search(): Promise<void> {
     const wanted = this.#wanted;
     if (wanted === null) return;
     await Promise.all(
@@ -111,11 +111,11 @@ export class AddressSearch implements Disposable {
       }),
     );
     if (this.#wanted !== wanted) return;
-    this.#isAsked = true;
+    this.#hasResponded = true;
     this.#changed();
     if (this.hint === null) return;
     const isLarge = [...this.#answers.values()].some(({ guestsAsked }) => guestsAsked > manyGuests);
-    this.#askIn(isLarge ? seldomMs : againMs);
+    this.#schedule(isLarge ? seldomMs : againMs);
   }
 
   /** Returns the query parameters for a connection, or `null` if none of its clusters match. */

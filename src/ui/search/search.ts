@@ -86,7 +86,7 @@ export function searchFleet(
   whyOff: (id: string) => OperateRefusal | null = () => null,
 ): SearchResult {
   const terms = parseQuery(query);
-  const asksDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
+  const filtersByDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
   const found: Found[] = [];
   for (const entry of model.clusters()) {
@@ -99,7 +99,7 @@ export function searchFleet(
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const down = asksDown ? downIn(model, entry.id) : new Set<string>();
+    const down = filtersByDown ? downIn(model, entry.id) : new Set<string>();
     for (const kind of memberKinds) {
       for (const id of terms.length === 0 ? index.problems : index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;

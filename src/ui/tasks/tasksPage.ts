@@ -162,12 +162,12 @@ class TasksPage extends BasePage implements ConsolePage {
     const sinceMs = rangeStartMs(this.#range, clock.now());
     const entry = model.entryOf(this.#place);
     const node = model.node(this.#place)?.name;
-    const asked = entry === undefined ? model.connections : [entry.connection];
+    const connections = entry === undefined ? model.connections : [entry.connection];
     // Without a server to query, an empty result would wrongly suggest that no task failed.
-    if (asked.length === 0 || (this.#place !== everyCluster && entry === undefined))
+    if (connections.length === 0 || (this.#place !== everyCluster && entry === undefined))
       throw new Error(failedTaskMessages.clusterNotLoaded());
     return Promise.all(
-      asked.map(async (connection) => {
+      connections.map(async (connection) => {
         const since = Math.max(0, Math.floor((sinceMs - model.clockOffsetMs(connection.id)) / 1000));
         const query = {
           since: String(since),

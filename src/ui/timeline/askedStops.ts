@@ -1,9 +1,9 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import { asksForStop, type StoppingTask } from '../../contract/model/unaskedStop.ts';
+import { explainsStop, type StoppingTask } from '../../contract/model/unaskedStop.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 
 /** Returns a predicate that checks whether a task among the given events requested a guest's stop. */
-export function askedStops(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
+export function requestedStops(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
   const tasks = new Map<string, StoppingTask[]>();
   const keyOf = ({ connectionId, event }: FeedEvent, vmid: number | null): string =>
     `${connectionId}.${event.cluster}.${vmid}`;
@@ -19,7 +19,7 @@ export function askedStops(events: readonly FeedEvent[], nowMs: number): (stop: 
     if (vmid === null) return true;
     const own = tasks.get(keyOf(stop, vmid)) ?? [];
     const ofNodes = tasks.get(keyOf(stop, null)) ?? [];
-    return [...own, ...ofNodes].some((task) => asksForStop(task, { vmid, node, atMs, afterMs }, nowMs));
+    return [...own, ...ofNodes].some((task) => explainsStop(task, { vmid, node, atMs, afterMs }, nowMs));
   };
 }
 

@@ -5,7 +5,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { askedStops } from './askedStops.ts';
+import { requestedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
 import { toStories } from './stories.ts';
@@ -47,14 +47,14 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
       (event.kind === 'unknown' ? isEveryKind : choice.kinds.includes(event.kind)),
   );
-  const hasAsker = askedStops(picture.events, nowMs);
+  const wasRequested = requestedStops(picture.events, nowMs);
   /** If the token cannot see all tasks, a hidden task may have requested the stop. */
   const isUnasked = (fed: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     fed.event.kind === 'guest' &&
     fed.event.to === 'stopped' &&
     fed.event.from !== null &&
     (entry === undefined || missingRightFor(entry.record, 'tasks') === null) &&
-    !hasAsker(fed);
+    !wasRequested(fed);
   const formerName = formerNames(picture.events);
   const menus = new Map<string, string>();
   /** Cached, because many events refer to the same record. */

@@ -137,7 +137,7 @@ export class TimelineFeed {
         .map(({ event }) => event.atMs),
       this.#sinceMs(),
     );
-    const { next } = await this.#ask(thread, { sinceMs: thread.source.toServerTime(newest - overlapMs) });
+    const { next } = await this.#request(thread, { sinceMs: thread.source.toServerTime(newest - overlapMs) });
     if (next === null) return;
     // There are more new events than fit in one page, which leaves a gap, so start over.
     thread.hasStarted = false;
@@ -146,7 +146,7 @@ export class TimelineFeed {
   }
 
   async #readPage(thread: Thread, query: Pick<EventsQuery, 'before'>): Promise<void> {
-    const page = await this.#ask(thread, {
+    const page = await this.#request(thread, {
       ...query,
       sinceMs: thread.source.toServerTime(this.#sinceMs()),
     });
@@ -158,7 +158,7 @@ export class TimelineFeed {
     );
   }
 
-  async #ask({ source, query }: Thread, over: Partial<EventsQuery>): Promise<FleetEvents> {
+  async #request({ source, query }: Thread, over: Partial<EventsQuery>): Promise<FleetEvents> {
     const reply = await source.read({ ...query, limit: pageRows, ...over });
     const { connectionId } = source;
     for (const event of reply.events)

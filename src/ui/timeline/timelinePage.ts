@@ -41,7 +41,7 @@ class TimelinePage extends BasePage implements ConsolePage {
   #choice: TimelineChoice;
   #feed: TimelineFeed;
   /** Identifies the feed's servers and queries, to detect when they change. */
-  #asked = '';
+  #sourcesKey = '';
   #isVisible = false;
   #next: Disposable | null = null;
 
@@ -53,7 +53,7 @@ class TimelinePage extends BasePage implements ConsolePage {
     this.owned.add(
       surroundings.model.onDidChange(() => {
         // Adding or removing a connection changes which servers to query.
-        if (this.#isVisible && this.#sources() !== this.#asked) this.#startOver();
+        if (this.#isVisible && this.#sources() !== this.#sourcesKey) this.#startOver();
       }),
     );
     const alarms = () => timelineAlarms(surroundings.model, this.#choice);
@@ -133,7 +133,7 @@ class TimelinePage extends BasePage implements ConsolePage {
   #newFeed(): TimelineFeed {
     const { model, clock } = this.#surroundings;
     const { range } = this.#choice;
-    this.#asked = this.#sources();
+    this.#sourcesKey = this.#sources();
     return new TimelineFeed(feedSources(model, this.#choice), () => clock.now() - rangeMs[range]);
   }
 

@@ -40,7 +40,7 @@ export async function eventually<T>(
   }
 }
 
-type Asking =
+type PromptFunction =
   | 'showQuickPick'
   | 'showInputBox'
   | 'showWarningMessage'
@@ -51,13 +51,13 @@ type Asking =
 
 /** Stubs one of VS Code's prompt functions while `body` runs. The e2e suite tests the real prompts. */
 export async function answering<T>(
-  asking: Asking,
+  promptFunction: PromptFunction,
   answer: (...args: readonly unknown[]) => unknown,
   body: () => Promise<T>,
 ): Promise<T> {
-  const original = Object.getOwnPropertyDescriptor(vscode.window, asking);
-  assert.ok(original, asking);
-  Object.defineProperty(vscode.window, asking, {
+  const original = Object.getOwnPropertyDescriptor(vscode.window, promptFunction);
+  assert.ok(original, promptFunction);
+  Object.defineProperty(vscode.window, promptFunction, {
     configurable: true,
     writable: true,
     value: async (...args: unknown[]) => answer(...args),
@@ -65,7 +65,7 @@ export async function answering<T>(
   try {
     return await body();
   } finally {
-    Object.defineProperty(vscode.window, asking, original);
+    Object.defineProperty(vscode.window, promptFunction, original);
   }
 }
 

@@ -46,9 +46,9 @@ export async function command(
     const [row, all] = Array.isArray(argument) ? [argument[0], argument] : [argument, undefined];
     await vscode.commands.executeCommand(name, row, all);
   };
-  const wrap = (asking: Parameters<typeof answering>[0], answer: Parameters<typeof answering>[1]): void => {
+  const wrap = (promptFunction: Parameters<typeof answering>[0], answer: Parameters<typeof answering>[1]): void => {
     const inner = run;
-    run = () => answering(asking, answer, inner);
+    run = () => answering(promptFunction, answer, inner);
   };
   for (const kind of ['showInformationMessage', 'showWarningMessage', 'showErrorMessage'] as const)
     wrap(kind, tell);

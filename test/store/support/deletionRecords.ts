@@ -1,7 +1,7 @@
 import type { DeletionStep, NewDeletion } from '../../../src/aggregator/store/deletionRepository.ts';
 
 /** The first step in the history of a request. */
-export const asked: DeletionStep = {
+export const firstStep: DeletionStep = {
   actor: 'anna',
   note: 'decommissioned',
   audit_entry_id: 'e-1',

@@ -33,11 +33,11 @@ export class RfbVisitor {
 
   /** The dots that differ from the last picture, or all of them. */
   async look(isForChanges: boolean): Promise<{ readonly top: number; readonly dots: Buffer }> {
-    const ask = Buffer.alloc(10);
-    ask.set([3, isForChanges ? 1 : 0]);
-    ask.writeUInt16BE(this.width, 6);
-    ask.writeUInt16BE(this.height, 8);
-    this.#reader.socket.send(ask);
+    const request = Buffer.alloc(10);
+    request.set([3, isForChanges ? 1 : 0]);
+    request.writeUInt16BE(this.width, 6);
+    request.writeUInt16BE(this.height, 8);
+    this.#reader.socket.send(request);
     const head = await this.#reader.take(16);
     const dots = await this.#reader.take(head.readUInt16BE(8) * head.readUInt16BE(10) * 4);
     return { top: head.readUInt16BE(6), dots };

@@ -21,9 +21,9 @@ const card = (address: string) => ({
 
 async function factsOf(answers: Readonly<Record<string, unknown>>, guest: Partial<Guest> = {}) {
   const clock = new FakeClock();
-  const asked: string[] = [];
+  const requested: string[] = [];
   const get = async (path: string): Promise<unknown> => {
-    asked.push(path);
+    requested.push(path);
     const answer = answers[path] ?? failure('httpError', `no ${path}`, 500);
     if (answer instanceof Error) throw answer;
     return answer;
@@ -40,7 +40,7 @@ async function factsOf(answers: Readonly<Record<string, unknown>>, guest: Partia
     ...(await readGuestFacts(paths, records, 101, clock)),
   };
   const schema = guestFactsSchema.extend(guestBackupsSchema.shape);
-  return { facts: schema.parse(JSON.parse(JSON.stringify(facts))), asked };
+  return { facts: schema.parse(JSON.parse(JSON.stringify(facts))), asked: requested };
 }
 
 describe('guest facts', () => {
@@ -128,19 +128,19 @@ describe('guest facts', () => {
   });
 
   it("report an error while the guest's node is unknown", async () => {
-    const { facts, asked } = await factsOf(answers, { node: null });
+    const { facts, asked: requested } = await factsOf(answers, { node: null });
     assert.match(facts.insideError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.match(facts.replicationError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
-    assert.ok(asked.every((path) => !path.includes('/nodes//')));
+    assert.ok(requested.every((path) => !path.includes('/nodes//')));
   });
 
   it('are not requested from an offline node', async () => {
-    const { facts, asked } = await factsOf(answers, { node: 'pve2' });
+    const { facts, asked: requested } = await factsOf(answers, { node: 'pve2' });
     assert.deepEqual(
       [facts.insideError?.message, facts.replicationError?.message],
       Array(2).fill(collectMessages.nodeOffline({ node: 'pve2' })),
     );
-    assert.ok(asked.every((path) => !path.startsWith('/nodes/pve2')));
+    assert.ok(requested.every((path) => !path.startsWith('/nodes/pve2')));
   });
 });
 

@@ -94,15 +94,15 @@ describe('guest search by address', () => {
     await find('10.0.');
     await clock.advance(1_000);
     assert.equal((await find('10.0.')).guestsRead, 10);
-    let asked = 0;
+    let requests = 0;
     const get = async (): Promise<unknown> => {
-      asked += 1;
+      requests += 1;
       return { digest: 'x' };
     };
     connection.cache = new GuestConfigCache({ get, clock, random: () => 0.5 });
     assert.equal((await find('10.0.')).guestsRead, 0);
     await clock.advance(1_000);
-    assert.equal(asked, 10);
+    assert.equal(requests, 10);
     assert.equal((await find('10.0.')).total, 0);
     books.dispose();
     assert.equal(clock.pendingTimers, 0);

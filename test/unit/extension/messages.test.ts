@@ -16,8 +16,8 @@ function filesWith(pattern: RegExp): string[] {
 
 describe('VS Code dialogs and notifications', () => {
   it('are shown only through the wrappers that sanitize their texts', () => {
-    const asks = /\bshow(Information|Warning|Error)Message\b|\bshowInputBox\b|\bsetStatusBarMessage\b/;
-    assert.deepEqual(filesWith(asks), ['messages.ts']);
+    const dialogCalls = /\bshow(Information|Warning|Error)Message\b|\bshowInputBox\b|\bsetStatusBarMessage\b/;
+    assert.deepEqual(filesWith(dialogCalls), ['messages.ts']);
     assert.deepEqual(filesWith(/\bProgressLocation\.(Notification|Window)\b/), ['messages.ts']);
   });
 

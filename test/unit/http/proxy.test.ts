@@ -118,7 +118,7 @@ describe('a server behind a proxy', () => {
   it('is reached through a tunnel, and neither side sees the credential of the other', async () => {
     namesAre(null);
     assert.equal(await ask({ HTTPS_PROXY: `http://mira:p%40ss@${place}` }), answer);
-    assert.deepEqual(proxy.asked, [
+    assert.deepEqual(proxy.requests, [
       { target: `pve.test:${port}`, authorization: `Basic ${btoa('mira:p@ss')}` },
     ]);
     assert.ok(proxy.passed.length > 0 && !proxy.passed.includes(key));
@@ -135,20 +135,20 @@ describe('a server behind a proxy', () => {
     mock.restoreAll();
     namesAre(null);
     await assert.rejects(ask({ HTTPS_PROXY: place, NO_PROXY: 'pve.test' }), { code: 'hostNotFound' });
-    assert.deepEqual(proxy.asked, []);
+    assert.deepEqual(proxy.requests, []);
   });
 
   it('is never sent plain HTTP through the proxy', async () => {
     namesAre(null);
     await assert.rejects(ask({ HTTPS_PROXY: place }, `http://pve.test:${port}`), { code: 'hostNotFound' });
-    assert.deepEqual(proxy.asked, []);
+    assert.deepEqual(proxy.requests, []);
   });
 
   it('is reached directly when the proxy refuses its port', async () => {
     namesAre(null, '127.0.0.1');
     proxy.refusal = 'HTTP/1.1 403 Forbidden\r\n\r\n';
     assert.equal(await ask({ HTTPS_PROXY: place }), answer);
-    assert.equal(proxy.asked.length, 1);
+    assert.equal(proxy.requests.length, 1);
   });
 
   it("fails with the proxy's error but not its password if both routes fail", async () => {
@@ -190,6 +190,6 @@ describe('a server behind a proxy', () => {
     socket.send('ls');
     assert.equal(String(await new Promise((resolve) => socket.once('message', resolve))), 'ls');
     socket.terminate();
-    assert.equal(proxy.asked.length, 1);
+    assert.equal(proxy.requests.length, 1);
   });
 });

@@ -178,9 +178,9 @@ describe('the storage page', () => {
     const bench = openModel({
       demo: { ...buildFleet('prod'), storages, guests: [buildGuest(101, { name: 'db' })] },
     });
-    const asked: unknown[] = [];
+    const requests: unknown[] = [];
     only(bench).answers = (path, query) => {
-      asked.push([path, query]);
+      requests.push([path, query]);
       return {
         serverTimeMs: builtAtMs,
         storage: storages[0],
@@ -197,7 +197,7 @@ describe('the storage page', () => {
         growthTimeframe: 'week',
         guests: [{ vmid: 101, sizeBytes: 32 * gib }],
         guestsAsked: 5,
-        guestsRead: asked.length === 1 ? 3 : 5,
+        guestsRead: requests.length === 1 ? 3 : 5,
       };
     };
     const page = open('storage:demo.prod/local-lvm@pve1', bench);
@@ -215,15 +215,15 @@ describe('the storage page', () => {
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
     await bench.clock.advance(2_000);
-    assert.deepEqual(asked[1], [
+    assert.deepEqual(requests[1], [
       '/fleet/clusters/prod/storages/local-lvm',
       { timeframe: 'week', node: 'pve1' },
     ]);
     assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.guestsPending));
     await bench.clock.advance(30_000);
-    assert.equal(asked.length, 2);
+    assert.equal(requests.length, 2);
     page.dispose();
-    assert.doesNotMatch(JSON.stringify(asked), /undefined/);
+    assert.doesNotMatch(JSON.stringify(requests), /undefined/);
   });
 
   it('reports a load error and keeps the known facts', async () => {

@@ -27,10 +27,10 @@ const task = {
 
 async function open(place: string | null, reply: object) {
   const bench = openModel({ demo: buildFleet('prod') });
-  const asked: Readonly<Record<string, string>>[] = [];
+  const queries: Readonly<Record<string, string>>[] = [];
   only(bench).answers = (path, query) => {
     assert.equal(path, '/fleet/failed-tasks');
-    asked.push(query);
+    queries.push(query);
     return { serverTimeMs: builtAtMs, ...reply };
   };
   const page = openTasksPage(aboutFailedTasks(place), {
@@ -42,7 +42,7 @@ async function open(place: string | null, reply: object) {
   assert.ok(page);
   page.setVisible?.(true);
   await settle();
-  return { page, asked, bench };
+  return { page, asked: queries, bench };
 }
 
 function table(page: ConsolePage): TableModel {
@@ -53,7 +53,7 @@ function table(page: ConsolePage): TableModel {
 
 describe('failed tasks', () => {
   it('are listed with their result and open the task log', async () => {
-    const { page, asked } = await open(null, { tasks: [task] });
+    const { page, asked: queries } = await open(null, { tasks: [task] });
     const [row] = table(page).rows;
     assert.deepEqual(
       [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
@@ -61,13 +61,13 @@ describe('failed tasks', () => {
     );
     assertIncludes(row?.cells.result?.text, 'job errors');
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid });
-    assert.deepEqual(Object.keys(asked[0] ?? {}), ['since']);
+    assert.deepEqual(Object.keys(queries[0] ?? {}), ['since']);
     page.dispose();
   });
 
   it('are queried for the selected node, cluster and time range', async () => {
-    const { page, asked } = await open('node:demo.prod/pve2', { tasks: [] });
-    assert.deepEqual([asked[0]?.cluster, asked[0]?.node], ['prod', 'pve2']);
+    const { page, asked: queries } = await open('node:demo.prod/pve2', { tasks: [] });
+    assert.deepEqual([queries[0]?.cluster, queries[0]?.node], ['prod', 'pve2']);
     assert.equal(page.build(builtAtMs).title, failedTaskMessages.nodeTitle({ node: 'pve2' }));
     assert.equal(table(page).empty, failedTaskMessages.empty());
     void page.handle({ kind: 'input', name: 'range', value: 'week' });
@@ -75,7 +75,7 @@ describe('failed tasks', () => {
     void page.handle({ kind: 'input', name: 'range', value: 'century' });
     await settle();
     assert.equal(page.about, aboutFailedTasks(null, 'week'));
-    assert.deepEqual(asked.at(-1), { since: String(builtAtMs / 1000 - 7 * 86_400) });
+    assert.deepEqual(queries.at(-1), { since: String(builtAtMs / 1000 - 7 * 86_400) });
     page.dispose();
   });
 

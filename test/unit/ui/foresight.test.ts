@@ -374,14 +374,14 @@ describe('a cluster with stale data', () => {
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const [{ id } = { id: '' }] = model.clusters();
-    const ask = () => {
+    const predict = () => {
       const picture = pictureNow(model, id);
       assert.ok(picture);
       return whatIf(picture, ['pve3']);
     };
-    assert.equal(ask().isExact, true);
+    assert.equal(predict().isExact, true);
     await clock.advance(10 * 60_000);
-    assert.deepEqual(ask().unknowns, [missingDataMessages.stale()]);
+    assert.deepEqual(predict().unknowns, [missingDataMessages.stale()]);
     model.dispose();
   });
 });

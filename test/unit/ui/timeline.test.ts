@@ -522,14 +522,14 @@ describe('timeline page', () => {
 
   it('queries the events of a guest and the cluster events that explain them', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
-    const asked: EventsQuery[] = [];
+    const queries: EventsQuery[] = [];
     only(bench).timeline = async (query) => {
-      asked.push(query);
+      queries.push(query);
       return buildEvents([]);
     };
     const page = await pageOf(bench, { ...choice, guest: 101 });
     assert.deepEqual(
-      asked.map(({ cluster, vmid, kinds }) => [cluster, vmid, kinds]),
+      queries.map(({ cluster, vmid, kinds }) => [cluster, vmid, kinds]),
       [
         ['prod', 101, undefined],
         ['prod', undefined, ['quorum', 'node', 'fencing', 'reading']],
@@ -623,19 +623,19 @@ describe('loading events in pages', () => {
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
 
   function paged(bench: ModelBench): EventsQuery[] {
-    const asked: EventsQuery[] = [];
+    const queries: EventsQuery[] = [];
     only(bench).timeline = async (query) => {
-      asked.push(query);
+      queries.push(query);
       const from = query.before === undefined ? 0 : Number(query.before);
       const events = all.filter(({ atMs }) => atMs >= (query.sinceMs ?? 0)).slice(from, from + 10);
       return buildEvents(events, { next: from + 10 < all.length ? String(from + 10) : null });
     };
-    return asked;
+    return queries;
   }
 
   it('loads older pages on demand, without gaps or duplicates', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
-    const asked = paged(bench);
+    const queries = paged(bench);
     const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
     await feed.refresh();
     assert.equal(feed.picture().events.length, 10);
@@ -646,7 +646,7 @@ describe('loading events in pages', () => {
     assert.equal(feed.picture().hasMore, false);
     assert.equal(feed.picture().completeFromMs.get('demo'), ago(60));
     assert.deepEqual(
-      asked.map(({ before }) => before),
+      queries.map(({ before }) => before),
       [undefined, '10', '20'],
     );
     assert.deepEqual(

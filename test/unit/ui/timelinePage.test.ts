@@ -10,14 +10,14 @@ import { type ModelBench, only, openModel } from './support.ts';
 describe('an open timeline page', () => {
   let bench: ModelBench;
   let page: ConsolePage;
-  let asked: number;
+  let requestCount: number;
   let ran: string[];
   beforeEach(() => {
     bench = openModel({ demo: buildFleet('prod') });
-    asked = 0;
+    requestCount = 0;
     ran = [];
     only(bench).timeline = async () => {
-      asked += 1;
+      requestCount += 1;
       return buildEvents([buildEvent({ atMs: builtAtMs - 60_000 })]);
     };
     const opened = openTimelinePage(aboutTimeline('cluster:demo.prod', null), {
@@ -38,17 +38,17 @@ describe('an open timeline page', () => {
   const chosen = () => JSON.parse(page.about) as Record<string, unknown>;
 
   it('polls every few seconds while visible, and not while hidden', async () => {
-    assert.equal(asked, 0);
+    assert.equal(requestCount, 0);
     page.setVisible?.(true);
     await settle();
-    assert.equal(asked, 1);
+    assert.equal(requestCount, 1);
     await bench.clock.advance(5_000);
     await settle();
-    assert.equal(asked, 2);
+    assert.equal(requestCount, 2);
     page.setVisible?.(false);
     await bench.clock.advance(60_000);
     await settle();
-    assert.equal(asked, 2);
+    assert.equal(requestCount, 2);
   });
 
   for (const [recordedMinutes, drawnMinutes] of [

@@ -108,7 +108,7 @@ export class DeletionService {
     try {
       target = await action.findTarget(cluster, wish);
       const { vmid, kind, node } = wish;
-      obstacle = await action.obstacleToAsk(
+      obstacle = await action.requestBlocker(
         { cluster: cluster.key, vmid, kind, node, target },
         live,
         cluster,

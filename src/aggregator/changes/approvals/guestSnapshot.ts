@@ -130,19 +130,19 @@ export function materialOf(snapshot: GuestSnapshot): string {
 
 /** Returns one row per key that differs between two recorded states. */
 export function snapshotChanges(
-  asked: GuestSnapshot,
+  requested: GuestSnapshot,
   now: GuestSnapshot,
 ): { key: string; when_asked: string | null; now: string | null }[] {
   const rows: { key: string; when_asked: string | null; now: string | null }[] = [];
   const add = (key: string, before: string | null, after: string | null): void => {
     if (before !== after) rows.push({ key, when_asked: before, now: after });
   };
-  add('name', asked.name, now.name);
-  add('node', asked.node, now.node);
-  const keys = [...new Set([...Object.keys(asked.config), ...Object.keys(now.config)])].sort();
+  add('name', requested.name, now.name);
+  add('node', requested.node, now.node);
+  const keys = [...new Set([...Object.keys(requested.config), ...Object.keys(now.config)])].sort();
   for (const key of keys) {
     if (key === 'name' || key === 'hostname' || key === 'digest' || key === 'tags') continue;
-    add(key, asked.config[key] ?? null, now.config[key] ?? null);
+    add(key, requested.config[key] ?? null, now.config[key] ?? null);
   }
   const ha = (snapshot: GuestSnapshot): string =>
     snapshot.ha
@@ -150,7 +150,7 @@ export function snapshotChanges(
       .sort()
       .join(' ');
   // Requests from earlier releases have no message codes, and their texts are worded differently.
-  const hasCodes = asked.ha.every(({ code }) => code !== undefined);
+  const hasCodes = requested.ha.every(({ code }) => code !== undefined);
   const fingerprint = (snapshot: GuestSnapshot): string =>
     snapshot.ha
       .map(({ subject, id, effect, code, params }) =>
@@ -158,6 +158,6 @@ export function snapshotChanges(
       )
       .sort()
       .join();
-  if (fingerprint(asked) !== fingerprint(now)) add('HA', ha(asked) || null, ha(now) || null);
+  if (fingerprint(requested) !== fingerprint(now)) add('HA', ha(requested) || null, ha(now) || null);
   return rows;
 }

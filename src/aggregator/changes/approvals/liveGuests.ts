@@ -92,9 +92,9 @@ export class LiveGuests {
 
   /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */
   materialChanges({ snapshot }: DeletionRecord, live: LiveGuest): string[] {
-    const [asked, now] = [materialParts(snapshot), materialParts(live.snapshot)];
-    return [...new Set([...asked.keys(), ...now.keys()])]
-      .filter((part) => asked.get(part) !== now.get(part))
+    const [requested, now] = [materialParts(snapshot), materialParts(live.snapshot)];
+    return [...new Set([...requested.keys(), ...now.keys()])]
+      .filter((part) => requested.get(part) !== now.get(part))
       .sort();
   }
 

@@ -90,13 +90,13 @@ export async function checkStep(
       );
     if (options !== undefined && (await verb.isSo(subject, options, api, null)))
       return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
-    const asked: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
+    const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
     const obstacle =
       (await sharedObstacle(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await verb.obstacle(subject, options, api)) ??
-          (await patiently(async () => approvalBlocker?.(cluster.key, asked))) ??
+          (await patiently(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
           null));
     return obstacle === null ? { subject } : halt(obstacle.code, obstacle.message);
   } catch (error) {

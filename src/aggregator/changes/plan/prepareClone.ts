@@ -111,8 +111,8 @@ export async function prepareClone(
     facts.storages.some((one) => one.storage === storage && one.node === node && one.shared);
   // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
   // target storage.
-  const asksTemplate = isElsewhere && (kind === 'qemu' || payload.storage === undefined);
-  for (const [key, value] of asksTemplate ? Object.entries(config.values) : []) {
+  const checksSourceStorage = isElsewhere && (kind === 'qemu' || payload.storage === undefined);
+  for (const [key, value] of checksSourceStorage ? Object.entries(config.values) : []) {
     const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
     const storage = volume?.includes(':') === true ? (volume.split(':', 1)[0] ?? '') : null;
     if (storage !== null && !isShared(storage, template.node))

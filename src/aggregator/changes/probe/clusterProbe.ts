@@ -40,7 +40,7 @@ const configSchema = z.record(z.string(), z.unknown());
  */
 export class ClusterProbe {
   readonly #api: ClusterApi;
-  readonly #asked = new Map<string, Promise<unknown>>();
+  readonly #cache = new Map<string, Promise<unknown>>();
 
   constructor(api: ClusterApi) {
     this.#api = api;
@@ -196,12 +196,12 @@ export class ClusterProbe {
   }
 
   #once<T>(key: string, load: () => Promise<T>): Promise<T> {
-    const asked = this.#asked.get(key);
-    if (asked !== undefined) return asked as Promise<T>;
+    const cached = this.#cache.get(key);
+    if (cached !== undefined) return cached as Promise<T>;
     const loading = load();
     // Callers still get the rejection, but a prefetch must not cause an unhandled one.
     loading.catch(() => undefined);
-    this.#asked.set(key, loading);
+    this.#cache.set(key, loading);
     return loading;
   }
 }

@@ -13,7 +13,7 @@ export interface GoneOfCluster {
   readonly isSweepOn: boolean;
 }
 
-type Asker = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
+type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
 
 /**
  * Tracks the orphaned VMs that jobs have reported. A job marks them only if an earlier job logged exactly the same
@@ -24,32 +24,32 @@ export class GoneNotices {
   readonly #named = new Map<string, { readonly code: string | null; readonly job: string }>();
 
   /** Whether this job should mark the orphans. */
-  isDue(asker: Asker, { gone, isSweepOn }: GoneOfCluster): boolean {
-    const named = this.#named.get(keyOf(asker));
-    if (!isSweepOn || named === undefined || asker.job === null) return false;
-    return named.job !== asker.job && named.code === sweepCodeOf(unmarkedOf(gone));
+  isDue(requester: Requester, { gone, isSweepOn }: GoneOfCluster): boolean {
+    const named = this.#named.get(keyOf(requester));
+    if (!isSweepOn || named === undefined || requester.job === null) return false;
+    return named.job !== requester.job && named.code === sweepCodeOf(unmarkedOf(gone));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
-  tell(asker: Asker, { gone, isSweepOn }: GoneOfCluster): string[] {
+  tell(requester: Requester, { gone, isSweepOn }: GoneOfCluster): string[] {
     const unmarked = unmarkedOf(gone);
-    this.forget(asker);
+    this.forget(requester);
     if (unmarked.length === 0) return [];
-    const sync = `proxbox-aggregator sync --cluster ${asker.cluster}`;
+    const sync = `proxbox-aggregator sync --cluster ${requester.cluster}`;
     const names = namesOf(unmarked);
     if (names.length > longestNames)
       return [syncStageMessages.manyOrphans({ count: unmarked.length, command: `${sync} --dry-run` })];
-    if (asker.job !== null) this.#named.set(keyOf(asker), { code: sweepCodeOf(unmarked), job: asker.job });
+    if (requester.job !== null) this.#named.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.job });
     return [
-      isSweepOn && asker.job !== null
+      isSweepOn && requester.job !== null
         ? syncStageMessages.orphansToMark({ names })
         : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(gone)}` }),
     ];
   }
 
   /** Requires the orphans to be reported again before they are marked, for example after a user removed the mark. */
-  forget(asker: Asker): void {
-    this.#named.delete(keyOf(asker));
+  forget(requester: Requester): void {
+    this.#named.delete(keyOf(requester));
   }
 }
 
@@ -67,6 +67,6 @@ function namesOf(guests: readonly GoneGuest[]): string {
   return guests.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
 }
 
-function keyOf({ netbox, cluster }: Asker): string {
+function keyOf({ netbox, cluster }: Requester): string {
   return JSON.stringify([netbox.url, cluster]);
 }

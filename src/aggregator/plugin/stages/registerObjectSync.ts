@@ -35,13 +35,13 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         'task-history': (change) => change.subject === machine && stageOf(change) === 'task-history',
         'backup-routines': (change) => stageOf(change) === 'backup-routines',
       };
-      const asked = Object.fromEntries(
+      const requested = Object.fromEntries(
         Object.entries(query).filter(([name]) => !/^(overwrite|netbox|proxmox)_/.test(name)),
       );
       const wanted = {
         ...target,
         stage: 'devices' as const,
-        choice: { name: JSON.stringify([kind, asked]), object, isWanted: isPart[kind] },
+        choice: { name: JSON.stringify([kind, requested]), object, isWanted: isPart[kind] },
         startedBy: identityOf(request).actor,
       };
       const result = await plugin.stages
@@ -57,7 +57,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         object_type: kind,
         action:
           result.created > 0 ? 'created' : result.updated + result.deleted > 0 ? 'updated' : 'unchanged',
-        proxmox_resource: asked,
+        proxmox_resource: requested,
         netbox_object: null,
         dry_run: false,
         dependencies_synced: [],

@@ -32,8 +32,8 @@ function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
 /** Returns the reason why NetBox has no object for this key. */
 export function whyMissing(key: string, { questions }: NetBoxPlan): string {
   const name = nameOfKey(key);
-  const asked = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
-  return asked === undefined ? syncStageMessages.objectMissing({ name }) : questionText(asked);
+  const requested = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
+  return requested === undefined ? syncStageMessages.objectMissing({ name }) : questionText(requested);
 }
 
 function questionText({ key, label, origin }: AdoptionQuestion): string {

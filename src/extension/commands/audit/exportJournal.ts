@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
-import { askServer, pickServer } from '../pickServer.ts';
+import { callServer, pickServer } from '../pickServer.ts';
 import { saveExport } from '../saveExport.ts';
 
 /** Exports a server's whole audit journal, including its hash chain, as JSON or CSV. */
@@ -14,6 +14,6 @@ export async function exportJournal(views: WriteViews): Promise<void> {
     progressTitle: editorCommandMessages.exportingJournal({ name }),
     savedMessage: (file) => editorCommandMessages.journalSaved({ name, file }),
     fileName: `${server.connectionId}-audit.json`,
-    read: (format) => askServer(server, (intent) => intent.exportAudit(format)),
+    read: (format) => callServer(server, (intent) => intent.exportAudit(format)),
   });
 }

@@ -21,7 +21,7 @@ export async function addConnection(services: Services): Promise<void> {
   const draft = unfinished ?? emptyDraft();
   const finished = await runConnectionWizard(
     draft,
-    { title: connectionSetupMessages.addTitle(), askKind: true, askSecret: true },
+    { title: connectionSetupMessages.addTitle(), includeKindStep: true, includeSecretSteps: true },
     {
       open: services.openOptions,
       storedSecret: async () => ({ state: 'absent' }),

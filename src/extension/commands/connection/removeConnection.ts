@@ -1,5 +1,5 @@
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { askModal } from '../../messages.ts';
+import { showModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { pickConnection } from './pickConnection.ts';
 
@@ -8,7 +8,7 @@ export async function removeConnection(services: Services, argument: unknown): P
   const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToRemove());
   if (setting === undefined) return;
   const remove = connectionSetupMessages.removeButton();
-  const answer = await askModal(
+  const answer = await showModal(
     connectionSetupMessages.removeQuestion({ name: setting.name }),
     connectionSetupMessages.removeDetail(),
     remove,

@@ -9,7 +9,7 @@ import {
 } from '../../connections/clusterNodes.ts';
 import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
-import { askPick } from '../../connections/quickSteps.ts';
+import { showPickStep } from '../../connections/quickSteps.ts';
 import { everythingVerified, isAllVerified } from '../../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import {
@@ -17,7 +17,7 @@ import {
   confirmCertificate,
   confirmFingerprints,
 } from '../../connections/trustCertificate.ts';
-import { askModal, showInfo, withNotice } from '../../messages.ts';
+import { showModal, showInfo, withNotice } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { OperatorError } from '../commandRegistry.ts';
@@ -59,7 +59,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     return;
   }
   const turnOn = tlsPromptMessages.enableVerifyButton();
-  const answer = await askModal(
+  const answer = await showModal(
     tlsPromptMessages.enableVerifyQuestion({ name: plainText(setting.name, 60) }),
     tlsPromptMessages.enableVerifyDetail(),
     turnOn,
@@ -121,7 +121,7 @@ async function offerAuthority(
     (node) => node.signedByCluster === true && node.fingerprint256 === certificate.fingerprint256,
   );
   if (!isSigned) return 'certificate';
-  const answer = await askPick(
+  const answer = await showPickStep(
     { title: tlsPromptMessages.reviewTitle(), step: 1, totalSteps: 1, isBack: false },
     name,
     [

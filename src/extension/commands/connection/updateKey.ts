@@ -1,7 +1,7 @@
 import { type PveToken, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { askText, type StepPosition } from '../../connections/quickSteps.ts';
-import { askTokenId, askTokenSecret } from '../../connections/tokenQuestions.ts';
+import { showInputStep, type StepPosition } from '../../connections/quickSteps.ts';
+import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenQuestions.ts';
 import type { Services } from '../../services.ts';
 import type { AggregatorSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -21,7 +21,7 @@ export async function updateKey(services: Services, argument: unknown): Promise<
 }
 
 async function updateAggregatorKey(services: Services, setting: AggregatorSetting): Promise<void> {
-  const answer = await askText(alone(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
+  const answer = await showInputStep(alone(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
     prompt: connectionSetupMessages.keyPrompt(),
     password: true,
     check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
@@ -36,7 +36,7 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
   const tokens: Record<string, string> = { ...known };
   for (const { name } of setting.clusters) {
     const before = Object.hasOwn(known, name) ? parsePveToken(known[name] ?? '') : null;
-    const token = await askToken(connectionSetupMessages.tokenTitle({ name }), before?.id ?? null);
+    const token = await promptForToken(connectionSetupMessages.tokenTitle({ name }), before?.id ?? null);
     if (token === null) return;
     tokens[name] = pveTokenText(token);
   }
@@ -47,15 +47,15 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
  * Prompts only for the secret if the token ID is known. A full token replaces the ID. Returns `null` if the user
  * cancels.
  */
-async function askToken(title: string, knownId: string | null): Promise<PveToken | null> {
+async function promptForToken(title: string, knownId: string | null): Promise<PveToken | null> {
   let id = knownId;
   if (id === null) {
-    const answer = await askTokenId(alone(title), '');
+    const answer = await promptForTokenId(alone(title), '');
     if (typeof answer !== 'object') return null;
     if (typeof answer.value !== 'string') return answer.value;
     id = answer.value;
   }
-  const answer = await askTokenSecret(alone(title), id);
+  const answer = await promptForTokenSecret(alone(title), id);
   return typeof answer === 'object' ? answer.value : null;
 }
 

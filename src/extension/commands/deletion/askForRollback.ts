@@ -7,14 +7,14 @@ import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { askLine, showInfo } from '../../messages.ts';
+import { promptForText, showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
 /** Prompts for a snapshot and a reason, then creates an approval request to roll the guest back. */
-export async function askForRollback(views: WriteViews, pages: ConsolePages, guestId: string): Promise<void> {
+export async function requestRollback(views: WriteViews, pages: ConsolePages, guestId: string): Promise<void> {
   const { model, registry } = views.services;
   const guest = model.guest(guestId);
   const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
@@ -40,14 +40,14 @@ export async function askForRollback(views: WriteViews, pages: ConsolePages, gue
     placeHolder: approvalCommandMessages.selectSnapshot({ guest: label }),
   });
   if (chosen === undefined) return;
-  const reason = await askLine({
+  const reason = await promptForText({
     title: approvalCommandMessages.rollbackTitle({ guest: label, snapshot: chosen.label }),
     prompt: approvalCommandMessages.rollbackReasonPrompt(),
     validateInput: (text) => (text.trim().length <= 255 ? null : extensionMessages.maxLength({ max: 255 })),
   });
   if (reason === undefined) return;
   try {
-    const request = await intent.askFor({
+    const request = await intent.requestApproval({
       cluster,
       vmid,
       node,

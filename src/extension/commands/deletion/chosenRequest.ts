@@ -41,7 +41,7 @@ export interface Chosen {
 
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
 export async function readChosen(views: WriteViews, address: DeletionAddress, verb: Verb): Promise<Chosen> {
-  const read = await ask(views, address, (intent) => intent.deletionRequest(address.requestId));
+  const read = await callRequestServer(views, address, (intent) => intent.deletionRequest(address.requestId));
   const request = asShown(views.services.model, address.connectionId, read);
   const allowance = allowanceOf(request, verb);
   if (allowance?.allowed !== true)
@@ -55,7 +55,7 @@ export async function readChosen(views: WriteViews, address: DeletionAddress, ve
 }
 
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
-export async function ask<T>(
+export async function callRequestServer<T>(
   { services }: WriteViews,
   { connectionId }: DeletionAddress,
   question: (intent: IntentClient) => Promise<T>,
@@ -76,7 +76,7 @@ export async function send(
   decide: (intent: IntentClient) => Promise<unknown>,
 ): Promise<void> {
   try {
-    await ask(views, address, decide);
+    await callRequestServer(views, address, decide);
   } finally {
     await views.desk.refresh();
   }

@@ -21,7 +21,7 @@ import { showError, showInfo, showWarning } from '../../messages.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
-import { ask, type Chosen, chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
+import { callRequestServer, type Chosen, chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
 
 /** Commands that open, compare, approve and execute approval requests. */
 
@@ -155,7 +155,7 @@ async function choose(
   if (address === undefined) return undefined;
   const chosen = await readChosen(views, address, verb);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
-  const comparison = await ask(views, address, (intent) => intent.compareDeletion(address.requestId));
+  const comparison = await callRequestServer(views, address, (intent) => intent.compareDeletion(address.requestId));
   const obstacle = deletionObstacle(chosen.request, comparison);
   if (obstacle !== null) throw new OperatorError(obstacle);
   return chosen;

@@ -1,6 +1,6 @@
 import { rejectionQuestion, rejectionReport } from '../../../ui/approvals/rejection.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
-import { askLine, showInfo } from '../../messages.ts';
+import { promptForText, showInfo } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
@@ -13,7 +13,7 @@ export async function rejectDeletion(views: WriteViews, argument: unknown, all: 
   const addresses = one === null ? selected : [one];
   // Check all permissions before prompting, because the reason applies to the whole selection.
   const chosen = await Promise.all(addresses.map((address) => readChosen(views, address, 'reject')));
-  const reason = await askLine({
+  const reason = await promptForText({
     ...rejectionQuestion(chosen.map(({ request }) => request)),
     validateInput: (text) =>
       text.trim().length >= 3 && text.trim().length <= 255

@@ -7,7 +7,7 @@ import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
-import { askSimulator, commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
+import { querySimulator, commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
 
 /** The Run Scenario command of the demo. */
 
@@ -32,7 +32,7 @@ const lookEveryMs = 1_000;
 export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
   const read = async (): Promise<Scene> => {
-    const parsed = sceneSchema.safeParse(await askSimulator(services, connectionId, '/scenario'));
+    const parsed = sceneSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
     if (!parsed.success) throw new OperatorError(demoCommandMessages.unexpectedResponse());
     return parsed.data;
   };

@@ -21,7 +21,7 @@ export async function commandSimulator(
 }
 
 /** Reads data from the simulator. */
-export function askSimulator(services: Services, connectionId: string, path: string): Promise<unknown> {
+export function querySimulator(services: Services, connectionId: string, path: string): Promise<unknown> {
   return callSimulator(services, connectionId, 'GET', path, undefined);
 }
 

@@ -9,7 +9,7 @@ import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
 
 /** Opens the What If page for a failure of the selected nodes. Prompts for nodes if none are selected. */
-export async function askWhatIf(
+export async function openWhatIf(
   { model }: Services,
   pages: ConsolePages,
   argument: unknown,

@@ -9,10 +9,10 @@ import {
 } from '../../../ui/approvals/approvalRules.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askLine, showInfo } from '../../messages.ts';
+import { promptForText, showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
-import { askServer, pickServer } from '../pickServer.ts';
+import { callServer, pickServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** The Change Approval Rules command. */
@@ -28,7 +28,7 @@ export async function changeRules(views: WriteViews): Promise<void> {
   const server = await pickServer(views, intentCommandMessages.selectRulesServer());
   if (server === undefined) return;
   const name = plainText(server.name, 60);
-  const [me, settings] = await askServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
+  const [me, settings] = await callServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
   // The server enforces this too. Checking first saves the user from typing a pointless confirmation.
   if (!me.permissions.includes('admin'))
     throw new OperatorError(intentCommandMessages.rulesRequireAdmin({ actor: nameOf(me.actor), name }));
@@ -38,7 +38,7 @@ export async function changeRules(views: WriteViews): Promise<void> {
   });
   const change = row === undefined ? undefined : await changeOf(row.rule, settings, server.name);
   if (change === undefined) return;
-  await askServer(server, (intent) => intent.changeSettings(change.patch));
+  await callServer(server, (intent) => intent.changeSettings(change.patch));
   await views.desk.refresh();
   void showInfo(`${name}: ${change.reported}`);
 }
@@ -60,7 +60,7 @@ async function changeOf(
       };
     }
     case 'ttl': {
-      const text = await askLine({
+      const text = await promptForText({
         title: intentCommandMessages.expiryTitle(),
         prompt: intentCommandMessages.expiryPrompt(),
         value: String(settings.intent_deletion_request_ttl_days ?? ''),

@@ -6,7 +6,7 @@ import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askModal, showInfo } from '../../messages.ts';
+import { showModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { pickClusterId } from '../pickRow.ts';
@@ -47,7 +47,7 @@ export async function turnOffWrites(
   if (chosen === undefined) return;
   const one = intentCommandMessages.onlyCluster({ cluster: chosen.name });
   const all = intentCommandMessages.allClusters();
-  const answer = await askModal(
+  const answer = await showModal(
     intentCommandMessages.disableWritesQuestion({ name: plainText(chosen.setting.name, 60) }),
     intentCommandMessages.disableWritesDetail(),
     one,

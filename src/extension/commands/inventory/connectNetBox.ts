@@ -1,8 +1,8 @@
 import { parseTypedAddress } from '../../connections/connectionDraft.ts';
-import { askPick, askText, runWizard, type WizardStep } from '../../connections/quickSteps.ts';
+import { showPickStep, showInputStep, runWizard, type WizardStep } from '../../connections/quickSteps.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { netboxSecretId } from '../../inventory/netboxConnection.ts';
-import { askModal, showInfo } from '../../messages.ts';
+import { showModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { setUserValue, userValue } from '../../settings/userValue.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
@@ -59,7 +59,7 @@ export async function connectNetBox(services: Services): Promise<void> {
 /** Removes the address and token. The data in NetBox is not affected. */
 export async function disconnectNetBox(services: Services): Promise<void> {
   const disconnect = netboxCommandMessages.disconnectButton();
-  const answer = await askModal(
+  const answer = await showModal(
     netboxCommandMessages.disconnectQuestion(),
     netboxCommandMessages.disconnectDetail(),
     disconnect,
@@ -71,7 +71,7 @@ export async function disconnectNetBox(services: Services): Promise<void> {
 
 const addressStep: WizardStep<Draft> = async (draft, position) => {
   const { host, port, path, useHttps } = draft.address;
-  const answer = await askText(position, {
+  const answer = await showInputStep(position, {
     prompt: netboxCommandMessages.addressPrompt(),
     placeholder: 'https://netbox.example.net',
     value: host === '' ? '' : `${useHttps ? 'https' : 'http'}://${host}:${port}${path}`,
@@ -103,7 +103,7 @@ function addressOf(text: string): Draft['address'] | { readonly fault: string } 
 const trustStep =
   (isPinned: boolean): WizardStep<Draft> =>
   async (draft, position) => {
-    const answer = await askPick<Draft['trust']>(position, tlsPromptMessages.verifyQuestion(), [
+    const answer = await showPickStep<Draft['trust']>(position, tlsPromptMessages.verifyQuestion(), [
       ...(isPinned
         ? [
             {
@@ -130,7 +130,7 @@ const trustStep =
   };
 
 const tokenStep: WizardStep<Draft> = async (draft, position) => {
-  const answer = await askText(position, {
+  const answer = await showInputStep(position, {
     prompt: netboxCommandMessages.tokenPrompt(),
     password: true,
     check: (text) =>

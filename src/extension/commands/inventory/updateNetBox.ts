@@ -6,7 +6,7 @@ import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../../ui/netbox/netboxRows.ts';
 import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
-import { askModal, withNotice } from '../../messages.ts';
+import { showModal, withNotice } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
 import { chooseDifference, chooseTarget } from './netboxTarget.ts';
@@ -43,7 +43,7 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
   if (wanted.length === 0)
     throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(picture) }));
   const update = netboxCommandMessages.updateButton();
-  const answer = await askModal(
+  const answer = await showModal(
     netboxCommandMessages.updateQuestion({ count: wanted.length, host: hostOf(picture) }),
     listed(
       wanted.map(
@@ -75,7 +75,7 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
   if (first === undefined)
     throw new OperatorError(netboxCommandMessages.nothingToAdopt({ host: hostOf(picture) }));
   const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
-  const answer = await askModal(
+  const answer = await showModal(
     others.length === 0
       ? netboxCommandMessages.adoptOneQuestion({ object: plainText(first.object, 60) })
       : netboxCommandMessages.adoptManyQuestion({ count: questions.length }),
@@ -113,7 +113,7 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
   const deletes = unmarked.length === 0;
   const meant = deletes ? gone : unmarked;
   const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
-  const answer = await askModal(
+  const answer = await showModal(
     deletes
       ? netboxCommandMessages.deleteQuestion({ count: meant.length, host: hostOf(picture) })
       : netboxCommandMessages.markQuestion({ count: meant.length }),

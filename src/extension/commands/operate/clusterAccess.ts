@@ -7,7 +7,7 @@ import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askModal, showWarning } from '../../messages.ts';
+import { showModal, showWarning } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -15,14 +15,14 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 /** Permission checks and confirmations that precede an operation on a cluster. */
 
 /** Shows a modal dialog. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
-export async function askOnCluster<Button extends string>(
+export async function confirmOnCluster<Button extends string>(
   { services: { model } }: WriteViews,
   clusterId: string,
   question: { readonly title: string; readonly lines: readonly string[] },
   ...buttons: readonly Button[]
 ): Promise<Button | undefined> {
   const entry = model.clusterEntry(clusterId);
-  const chosen = await askModal(`${question.title}?`, question.lines.join('\n'), ...buttons);
+  const chosen = await showModal(`${question.title}?`, question.lines.join('\n'), ...buttons);
   if (chosen === undefined || entry === undefined || protectionOf(clusterId) !== 'protected') return chosen;
   const expected = clusterDisplayName(model, entry);
   const name = plainText(expected, 60);

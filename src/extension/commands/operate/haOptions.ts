@@ -9,16 +9,16 @@ import { groupWords } from '../../../domain/states/placementStates.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { resourceFor, wishWords } from '../../../ui/operations/haMeaning.ts';
-import { askLine } from '../../messages.ts';
+import { promptForText } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { type AskFor, askForOptions } from './verbOptions.ts';
+import { type OptionsPrompt, createOptionsPrompt } from './verbOptions.ts';
 
 /** Prompts for the options of operations on HA resources. */
 
-type Asked = { readonly [Verb in HaResourceVerb]?: AskFor<HaResourceVerbOptions<Verb>> };
+type HaOptionPrompts = { readonly [Verb in HaResourceVerb]?: OptionsPrompt<HaResourceVerbOptions<Verb>> };
 type Settings = HaResourceVerbOptions<'change_ha_resource'>;
 
 interface SettingPick extends vscode.QuickPickItem {
@@ -26,7 +26,7 @@ interface SettingPick extends vscode.QuickPickItem {
 }
 
 /** Returns the option prompt for each HA resource operation. Operations without options are omitted. */
-export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
+export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionPrompts {
   const resourceOf = (guest: Guest) => resourceFor(model, clusterId, guest);
   return {
     async add_to_ha(_active, guests) {
@@ -100,24 +100,24 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
         ],
         { placeHolder: haCommandMessages.selectSetting({ guests: whom(guests) }) },
       );
-      return chosen === undefined ? undefined : askForSetting(model, clusterId, chosen.key, now);
+      return chosen === undefined ? undefined : promptForSetting(model, clusterId, chosen.key, now);
     },
 
-    migrate_with_ha: askForTarget('migrate_with_ha'),
-    relocate_with_ha: askForTarget('relocate_with_ha'),
+    migrate_with_ha: createTargetPrompt('migrate_with_ha'),
+    relocate_with_ha: createTargetPrompt('relocate_with_ha'),
   };
 }
 
 /** HA can move a guest to the same nodes as a regular migration, so this reuses that prompt. */
-function askForTarget(verb: 'migrate_with_ha' | 'relocate_with_ha'): AskFor<{ readonly target: string }> {
-  const ask = askForOptions('migrate', verbWords[verb].title);
+function createTargetPrompt(verb: 'migrate_with_ha' | 'relocate_with_ha'): OptionsPrompt<{ readonly target: string }> {
+  const prompt = createOptionsPrompt('migrate', verbWords[verb].title);
   return async (active, guests) => {
-    const options = await ask(active, guests);
+    const options = await prompt(active, guests);
     return options === undefined ? undefined : { target: String(options.target) };
   };
 }
 
-async function askForSetting(
+async function promptForSetting(
   model: FleetModel,
   clusterId: string,
   key: keyof Settings,
@@ -147,11 +147,11 @@ async function askForSetting(
       return chosen === undefined ? undefined : { failback: chosen.failback };
     }
     case 'comment': {
-      const comment = await askLine({ title: haCommandMessages.comment(), value: now?.comment ?? '' });
+      const comment = await promptForText({ title: haCommandMessages.comment(), value: now?.comment ?? '' });
       return comment === undefined ? undefined : { comment: comment.trim() };
     }
     default: {
-      const value = await askLine({
+      const value = await promptForText({
         title: key === 'max_restart' ? haCommandMessages.maxRestart() : haCommandMessages.maxRelocate(),
         prompt:
           key === 'max_restart' ? haCommandMessages.maxRestartHint() : haCommandMessages.maxRelocateHint(),

@@ -6,7 +6,7 @@ import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
 import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { askLine } from '../../messages.ts';
+import { promptForText } from '../../messages.ts';
 import { chooseOne, chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
@@ -34,7 +34,7 @@ export async function pickOne<Key extends string>(
 }
 
 /** Prompts for nodes of a cluster and, if several are selected, for their priorities. */
-export async function askNodes(
+export async function promptForNodes(
   model: FleetModel,
   clusterId: string,
   placeHolder: string,
@@ -50,7 +50,7 @@ export async function askNodes(
   if (chosen === undefined || chosen.length === 0) return undefined;
   const nodes = chosen.map(({ label }) => present.find(({ name }) => name === label) ?? { name: label });
   if (nodes.length === 1) return nodes;
-  const text = await askLine({
+  const text = await promptForText({
     title: haCommandMessages.prioritiesTitle(),
     prompt: haCommandMessages.prioritiesPrompt({ node: nodes[0]?.name ?? '' }),
     value: nodesText(nodes),
@@ -64,7 +64,7 @@ export async function askNodes(
 }
 
 /** Prompts for HA resources of a cluster and returns their IDs. */
-export async function askResources(
+export async function promptForResources(
   model: FleetModel,
   clusterId: string,
   atLeast: number,
@@ -94,12 +94,12 @@ function describeResource({ state, node }: HaResource): string {
 }
 
 /** Prompts for an unused rule or group name. */
-export async function askName(
+export async function promptForName(
   word: 'group' | 'rule',
   taken: readonly string[],
   value: string,
 ): Promise<string | undefined> {
-  const name = await askLine({
+  const name = await promptForText({
     title: word === 'rule' ? haCommandMessages.ruleNameTitle() : haCommandMessages.groupNameTitle(),
     value,
     validateInput: (text) => {
@@ -114,8 +114,8 @@ export async function askName(
 }
 
 /** Prompts for the comment of a rule or group. */
-export async function askComment(value: string): Promise<string | undefined> {
-  const comment = await askLine({
+export async function promptForComment(value: string): Promise<string | undefined> {
+  const comment = await promptForText({
     title: haCommandMessages.comment(),
     value,
     validateInput: (text) => (text.length > 500 ? extensionMessages.maxLength({ max: 500 }) : null),

@@ -17,10 +17,10 @@ import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster } from './clusterAccess.ts';
 import { followOperation, type Operation } from './followOperation.ts';
-import { askForHaOptions } from './haOptions.ts';
+import { haOptionPrompts } from './haOptions.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
-import { type AskForOptions, askForOptions } from './verbOptions.ts';
+import { type UntypedOptionsPrompt, createOptionsPrompt } from './verbOptions.ts';
 
 /** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
 export async function operateGuests(
@@ -88,10 +88,10 @@ async function operateCluster(
   const { active, connection, cluster } = access;
   const { title } = verbWords[verb];
   const subjects = guests.map(({ vmid, name }) => ({ verb, vmid, name }));
-  const ask: AskForOptions | undefined = isHa ? askForHaOptions(model, clusterId)[verb] : askForOptions(verb);
-  if (ask !== undefined) await requirePossible(access, title, subjects);
+  const prompt: UntypedOptionsPrompt | undefined = isHa ? haOptionPrompts(model, clusterId)[verb] : createOptionsPrompt(verb);
+  if (prompt !== undefined) await requirePossible(access, title, subjects);
   const options =
-    ask === undefined ? {} : await askOptions(() => ask(active, [only, ...others]), connection.name);
+    prompt === undefined ? {} : await runPrompt(() => prompt(active, [only, ...others]), connection.name);
   if (options === undefined) return;
   const meaning = isHa
     ? haMeaning(model, clusterId, { verb, guests, options }, systemClock.now())
@@ -140,9 +140,9 @@ async function offerProtectedBackup(
 }
 
 /** Runs a prompt, and converts any aggregator error into a user-facing error. */
-async function askOptions<T>(ask: () => Promise<T>, connectionName: string): Promise<T> {
+async function runPrompt<T>(prompt: () => Promise<T>, connectionName: string): Promise<T> {
   try {
-    return await ask();
+    return await prompt();
   } catch (error) {
     throw error instanceof OperatorError ? error : new OperatorError(intentSentence(error, connectionName));
   }

@@ -21,10 +21,10 @@ import {
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
-import { accessCluster, askOnCluster } from './clusterAccess.ts';
+import { accessCluster, confirmOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
-import { askComment, askName, askNodes, askResources, pickOne } from './haSectionForms.ts';
+import { promptForComment, promptForName, promptForNodes, promptForResources, pickOne } from './haSectionForms.ts';
 import { chooseCluster } from './operateHaStack.ts';
 import { requirePossible } from './requirePossible.ts';
 
@@ -75,7 +75,7 @@ export async function operateHaRule(
     const draft = await newRule(views, clusterId, rowIdsOf(argument, all));
     if (draft === undefined) return;
     const taken = rules.map(({ name }) => name);
-    const name = await askName('rule', taken, freeName(draft.kind, taken));
+    const name = await promptForName('rule', taken, freeName(draft.kind, taken));
     if (name !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
     return;
   }
@@ -106,9 +106,9 @@ async function newRule(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
   );
   const isAboutNodes = kind === 'prefer' || kind === 'only';
-  const resources = await askResources(model, clusterId, isAboutNodes ? 1 : 2, called);
+  const resources = await promptForResources(model, clusterId, isAboutNodes ? 1 : 2, called);
   if (resources === undefined) return undefined;
-  const nodes = isAboutNodes ? await askNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
+  const nodes = isAboutNodes ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
   return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };
 }
 
@@ -137,11 +137,11 @@ async function changedRule(
   );
   switch (part) {
     case 'resources': {
-      const chosen = await askResources(model, clusterId, isAboutNodes ? 1 : 2, resources);
+      const chosen = await promptForResources(model, clusterId, isAboutNodes ? 1 : 2, resources);
       return chosen === undefined ? undefined : { ...present, resources: chosen };
     }
     case 'nodes': {
-      const chosen = await askNodes(model, clusterId, haCommandMessages.selectNodes(), nodes);
+      const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectNodes(), nodes);
       return chosen === undefined ? undefined : { ...present, nodes: chosen };
     }
     case 'kind':
@@ -149,7 +149,7 @@ async function changedRule(
     case 'isDisabled':
       return { ...present, isDisabled: !isDisabled };
     case 'comment': {
-      const typed = await askComment(comment);
+      const typed = await promptForComment(comment);
       return typed === undefined ? undefined : { ...present, comment: typed };
     }
     default:
@@ -173,13 +173,13 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
     change: { group: { name, record: groupOfDraft(draft, cluster.key, name) } },
   });
   if (verb === 'create_ha_group') {
-    const nodes = await askNodes(model, clusterId, haCommandMessages.selectGroupNodes());
+    const nodes = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes());
     if (nodes === undefined) return;
     const { prefer, only } = ruleKinds;
     const kind = await pickOne({ prefer, only }, haCommandMessages.selectGroupRestriction());
     if (kind === undefined) return;
     const taken = groups.map(({ name }) => name);
-    const name = await askName('group', taken, freeName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
+    const name = await promptForName('group', taken, freeName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
     const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
     if (name !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
     return;
@@ -232,7 +232,7 @@ async function changedGroup(
   );
   switch (part) {
     case 'nodes': {
-      const chosen = await askNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
+      const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
       return chosen === undefined ? undefined : { ...present, nodes: chosen };
     }
     case 'isRestricted':
@@ -240,7 +240,7 @@ async function changedGroup(
     case 'hasFailback':
       return { ...present, hasFailback: !hasFailback };
     case 'comment': {
-      const typed = await askComment(comment);
+      const typed = await promptForComment(comment);
       return typed === undefined ? undefined : { ...present, comment: typed };
     }
     case undefined:
@@ -266,7 +266,7 @@ async function sendSection(
   const target = confirmation.label({ name: plainText(name, 60) });
   const button = confirmation.button();
   const question = { title: confirmation.title({ target, cluster: where }), lines };
-  if ((await askOnCluster(views, clusterId, question, button)) !== button) return;
+  if ((await confirmOnCluster(views, clusterId, question, button)) !== button) return;
   await followOperation(views, {
     connection: access.connection,
     cluster: access.cluster,

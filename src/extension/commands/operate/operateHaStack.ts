@@ -7,7 +7,7 @@ import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
-import { accessCluster, askOnCluster } from './clusterAccess.ts';
+import { accessCluster, confirmOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -52,7 +52,7 @@ export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argum
   if (verb === 'disarm_ha') {
     await requirePossible(access, title, [{ verb }]);
     const modes = Object.entries(disarmModes);
-    const chosen = await askOnCluster(
+    const chosen = await confirmOnCluster(
       views,
       clusterId,
       { title: haCommandMessages.disarmTitle({ cluster: name }), lines: disarmLines(model, clusterId) },

@@ -10,7 +10,7 @@ import { drainLines, drainSteps, leftoverLines, undecidedSteps } from '../../../
 import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askModal, showWarning } from '../../messages.ts';
+import { showModal, showWarning } from '../../messages.ts';
 import { chooseSome } from '../../pick.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
@@ -124,7 +124,7 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     operationCommandMessages.drainButton(),
     operationCommandMessages.openMaintenanceTerminal(),
   ];
-  const choice = await askModal(
+  const choice = await showModal(
     operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),

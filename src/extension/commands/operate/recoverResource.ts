@@ -18,7 +18,7 @@ import {
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askModal } from '../../messages.ts';
+import { showModal } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster, type ClusterAccess } from './clusterAccess.ts';
@@ -64,7 +64,7 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
       : operationCommandMessages.guestCount({ count: found.length });
   const task = failed.find((one) => one.task !== null)?.task ?? null;
   const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
-  const choice = await askModal(
+  const choice = await showModal(
     haCommandMessages.recoverQuestion({ guests: whom }),
     recoverLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
     recover,

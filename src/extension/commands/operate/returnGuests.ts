@@ -5,10 +5,10 @@ import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
 import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
-import { askModal } from '../../messages.ts';
+import { showModal } from '../../messages.ts';
 import { chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
-import { askOnCluster, type ClusterAccess } from './clusterAccess.ts';
+import { confirmOnCluster, type ClusterAccess } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { chooseNode, maintainNode, movesAtOnce } from './operateNode.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -42,7 +42,7 @@ export async function returnGuests(views: WriteViews, argument: unknown): Promis
   );
   if (all.length === 0) throw new OperatorError(operationCommandMessages.nothingToReturn({ node }));
   if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
-    const choice = await askModal(
+    const choice = await showModal(
       operationCommandMessages.stillInMaintenance({ node }),
       operationCommandMessages.stillInMaintenanceDetail(),
       operationCommandMessages.openMaintenanceTerminal(),
@@ -77,7 +77,7 @@ async function confirmSteps(
   ];
   const title = operationCommandMessages.returnTitle({ node });
   const lines = returnLines(steps, haFollowers(views.services.model, clusterId, node, steps));
-  const choice = await askOnCluster(
+  const choice = await confirmOnCluster(
     views,
     clusterId,
     { title, lines },

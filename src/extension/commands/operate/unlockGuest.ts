@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { lockReason } from '../../../ui/operations/lockReason.ts';
-import { askModal } from '../../messages.ts';
+import { showModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -19,7 +19,7 @@ export async function unlockGuest({ model }: Services, guestId: string): Promise
   if (lock === null)
     throw new OperatorError(operationCommandMessages.notLocked({ guest: changeLabel(guest) }));
   const button = operationCommandMessages.openTerminal();
-  const chosen = await askModal(
+  const chosen = await showModal(
     operationCommandMessages.locked({ guest: changeLabel(guest), lock: plainText(lock, 40) }),
     `${lockReason(lock)} ${operationCommandMessages.unlockAdvice()}`,
     button,

@@ -5,7 +5,7 @@ import { textFault, type VerbOption } from '../../../contract/operate/verbOption
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import { askLine } from '../../messages.ts';
+import { promptForText } from '../../messages.ts';
 import { chooseName, chooseOne, chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -13,16 +13,16 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 /** Prompts for the options of a guest operation, based on the operation's definition. */
 
 /** Prompts for the options of an operation. Resolves to `undefined` if the user cancels. */
-export type AskFor<Options> = (
+export type OptionsPrompt<Options> = (
   active: ActiveConnection,
   guests: readonly [Guest, ...Guest[]],
 ) => Promise<Options | undefined>;
 
 /** A prompt for an operation that is known only at runtime. */
-export type AskForOptions = AskFor<Readonly<Record<string, unknown>>>;
+export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown>>>;
 
 /** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
-export function askForOptions(verb: GuestVerb, title = declarationOf(verb).title): AskForOptions {
+export function createOptionsPrompt(verb: GuestVerb, title = declarationOf(verb).title): UntypedOptionsPrompt {
   const { takes, suggested } = declarationOf(verb);
   return async (active, guests) => {
     const [first] = guests;
@@ -30,7 +30,7 @@ export function askForOptions(verb: GuestVerb, title = declarationOf(verb).title
     const given: Record<string, unknown> = {};
     for (const [name, option] of Object.entries(takes)) {
       if (option.isOptional === true) continue;
-      const value = await askForOption(option, {
+      const value = await promptForOption(option, {
         title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
         begun: String(begun[name] ?? ''),
         list: () => listed(active, first, { verb, option: name, given }),
@@ -50,12 +50,12 @@ interface Question {
   readonly list: () => Promise<readonly OptionRow[]>;
 }
 
-async function askForOption(option: VerbOption, { title, begun, list }: Question): Promise<unknown> {
+async function promptForOption(option: VerbOption, { title, begun, list }: Question): Promise<unknown> {
   const words = { title, placeHolder: option.means };
   switch (option.type) {
     case 'text': {
       if (option.isListed === true) return chooseListed(await list(), words, option.isClearAlone === true);
-      const text = await askLine({
+      const text = await promptForText({
         title,
         prompt: option.means,
         value: begun,

@@ -71,15 +71,15 @@ async function pickSides(
   const [only] = choices;
   if (only === undefined) throw new OperatorError(editorCommandMessages.noSnapshotsToCompare({ guest: who }));
   if (choices.length === 1) return [only.name, null];
-  const ask = (placeHolder: string, items: readonly Side[]) => chooseOne(items, { placeHolder });
-  const first = await ask(editorCommandMessages.selectFirstSnapshot({ guest: who }), choices);
+  const pick = (placeHolder: string, items: readonly Side[]) => chooseOne(items, { placeHolder });
+  const first = await pick(editorCommandMessages.selectFirstSnapshot({ guest: who }), choices);
   if (first === undefined) return undefined;
   const now = {
     label: editorCommandMessages.currentConfigLabel(),
     description: editorCommandMessages.currentConfigDescription(),
     name: null,
   };
-  const second = await ask(editorCommandMessages.selectSecondSnapshot({ snapshot: first.label }), [
+  const second = await pick(editorCommandMessages.selectSecondSnapshot({ snapshot: first.label }), [
     now,
     ...choices.filter(({ name }) => name !== first.name),
   ]);

@@ -20,8 +20,8 @@ import { saveExport } from '../saveExport.ts';
  */
 export async function exportTimeline(services: Services, argument: unknown): Promise<void> {
   const { model } = services;
-  const asked = timelineChoiceSchema.safeParse(argument);
-  const choice = asked.success ? asked.data : await wholeCluster(services, argument);
+  const pageChoice = timelineChoiceSchema.safeParse(argument);
+  const choice = pageChoice.success ? pageChoice.data : await wholeCluster(services, argument);
   if (choice === null) return;
   if (choice.kinds.length === 0) throw new OperatorError(editorCommandMessages.noEventTypes());
   const chosen = chosenConnections(model, choice);
@@ -54,7 +54,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
       ...(guest === null ? {} : { vmid: guest }),
       ...(kinds.length === fleetEventKinds.length ? {} : { kinds }),
       // Without a page's time range, export all stored events.
-      ...(asked.success ? { sinceMs } : {}),
+      ...(pageChoice.success ? { sinceMs } : {}),
     };
   }
 }

@@ -221,8 +221,8 @@ describe('deletion requests', () => {
       'permission_missing',
     );
     assert.deepEqual([await stateOf(), cluster.destroys], ['approved', []]);
-    const asker = actorNamed('vera', ['view', 'intent_delete_vm']);
-    assert.equal((await service.executor.execute(1, asker, target)).state, 'executing');
+    const requester = actorNamed('vera', ['view', 'intent_delete_vm']);
+    assert.equal((await service.executor.execute(1, requester, target)).state, 'executing');
   });
 
   describe('after they are claimed', () => {

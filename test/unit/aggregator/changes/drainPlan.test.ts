@@ -33,9 +33,9 @@ describe('a drain plan', () => {
       plan?.steps.at(-1)?.reason ?? '',
       messagePattern(migrationCheckMessages.hostDevices, { devices: 'usb0' }),
     );
-    const asked = cluster.gets.filter((path) => !path.endsWith('/migrate'));
-    assert.deepEqual(asked, [...new Set(asked)]);
-    assert.equal(cluster.gets.length - asked.length, 3);
+    const requested = cluster.gets.filter((path) => !path.endsWith('/migrate'));
+    assert.deepEqual(requested, [...new Set(requested)]);
+    assert.equal(cluster.gets.length - requested.length, 3);
   });
 
   it('avoids a node that lacks the bridge of a guest that HA would also migrate', async () => {
@@ -83,22 +83,22 @@ describe('a drain plan', () => {
     const clock = new FakeClock();
     const path = '/nodes/pve1/qemu/107/migrate';
     cluster.set(path, silent);
-    const asked = () => cluster.gets.filter((one) => one === path).length;
+    const requested = () => cluster.gets.filter((one) => one === path).length;
     const once = planDrain(cluster.api, 'pve1', clock);
     await settle();
-    assert.equal(asked(), 1);
+    assert.equal(requested(), 1);
     cluster.set(path, free);
     await clock.advance(1_000);
     assert.equal(verbs(await once)?.find(([vmid]) => vmid === 107)?.[1], 'migrate');
 
     cluster.set(path, silent);
-    const before = asked();
+    const before = requested();
     const never = planDrain(cluster.api, 'pve1', clock);
     await clock.advance(60_000);
     const plan = await never;
     assert.deepEqual(verbs(plan)?.at(-1), [107, 'undecided', null]);
     assert.match(plan?.steps.at(-1)?.reason ?? '', /no answer/);
-    assert.equal(asked() - before, 3);
+    assert.equal(requested() - before, 3);
   });
 
   it('is rejected for an offline node', async () => {

@@ -41,9 +41,9 @@ describe('the pending-deletion tag', () => {
     const status = harness.cluster.answers.get('/cluster/status');
     harness.cluster.set('/cluster/status', lost());
     await harness.service.deletions.reject(1, tom, 'no');
-    const asked = harness.cluster.gets.length;
+    const requested = harness.cluster.gets.length;
     await round();
-    assert.equal(harness.cluster.gets.length, asked);
+    assert.equal(harness.cluster.gets.length, requested);
     harness.cluster.set('/cluster/status', status);
     // The delay uses the monotonic clock, so changing the time has no effect.
     harness.clock.set(-3_600_000);

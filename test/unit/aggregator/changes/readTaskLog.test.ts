@@ -92,7 +92,7 @@ describe('reading the log of a task', () => {
 
   it('stops reading an endless log', async () => {
     const rows = Array.from({ length: 1_000 }, (_, n) => ({ n, t: 'again' }));
-    let isLogAsked = false;
+    let wasLogRequested = false;
     const endless = {
       ...cluster,
       key: 'lab',
@@ -100,7 +100,7 @@ describe('reading the log of a task', () => {
         ...cluster.api,
         get: async (path: string): Promise<unknown> => {
           if (path.endsWith('/status')) return { status: 'running' };
-          isLogAsked = true;
+          wasLogRequested = true;
           return new Promise((resolve) => clock.setTimeout(() => resolve(rows), 1_000));
         },
       },
@@ -109,7 +109,7 @@ describe('reading the log of a task', () => {
     await clock.advance(6_000);
     await settle();
     const log = await reading;
-    assert.ok(isLogAsked);
+    assert.ok(wasLogRequested);
     assert.deepEqual([log.left_out, log.state, log.exit_status], ['end', 'running', null]);
   });
 });

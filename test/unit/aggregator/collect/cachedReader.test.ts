@@ -125,13 +125,13 @@ describe('CachedReader', () => {
     const round = raw.read('haResources');
     await clock.advance(10);
     await assert.rejects(raw.endpoints.write('PUT', `${resourcesPath}/vm:100`, { state: 'disabled' }));
-    const asked = reader.read('haResources');
+    const requested = reader.read('haResources');
     await clock.advance(10);
     answer(before);
     proxmox.lists[resourcesPath] = before;
     setState('disabled');
     assert.equal(stateOf(await round), 'started');
-    assert.equal(stateOf(await asked), 'disabled');
+    assert.equal(stateOf(await requested), 'disabled');
   });
 
   const troubles: readonly [string, (proxmox: FakeProxmox) => void, string][] = [

@@ -58,9 +58,9 @@ describe('a late list', () => {
     lists['/cluster/ha/rules'] = never;
     proxmox.calls.length = 0;
     await clock.advance(32_000);
-    const asked = (path: string): number => proxmox.calls.filter((call) => call === path).length;
-    assert.ok(asked('/cluster/status') >= 9, String(asked('/cluster/status')));
-    assert.equal(asked('/cluster/ha/rules'), 1);
+    const requested = (path: string): number => proxmox.calls.filter((call) => call === path).length;
+    assert.ok(requested('/cluster/status') >= 9, String(requested('/cluster/status')));
+    assert.equal(requested('/cluster/ha/rules'), 1);
     collector.dispose();
   });
 

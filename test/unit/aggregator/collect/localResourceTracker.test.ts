@@ -231,9 +231,9 @@ describe('local resource tracking', () => {
     k.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
     k.enable();
     k.keeper.update(picture(many));
-    const asked = await k.readIn(10_000);
-    assert.equal(asked.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
-    assert.ok(asked.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
+    const requested = await k.readIn(10_000);
+    assert.equal(requested.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
+    assert.ok(requested.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
     k.answer = () => ({ digest: '' });
     await k.clock.advance(3 * minute);
     assert.equal(k.known.length, 20);
@@ -254,9 +254,9 @@ describe('local resource tracking', () => {
 
   it('reads requested guests while disabled, and waits for them', async () => {
     k.keeper.update(picture(many));
-    const asked = k.keeper.ensure([101, 103, 999], 1_500);
+    const requested = k.keeper.ensure([101, 103, 999], 1_500);
     await settle();
-    await asked;
+    await requested;
     assert.deepEqual(await k.readIn(0), ['/nodes/pve1/qemu/101/config', '/nodes/pve1/qemu/103/config']);
     assert.deepEqual(k.known, [101, 103]);
     await k.keeper.ensure([101, 103], 1_500);
@@ -268,13 +268,13 @@ describe('local resource tracking', () => {
     k.answer = () => never;
     k.keeper.update(picture(many));
     let isOver = false;
-    const asked = k.keeper.ensure([101], 1_500).then(() => {
+    const requested = k.keeper.ensure([101], 1_500).then(() => {
       isOver = true;
     });
     await k.clock.advance(1_400);
     assert.equal(isOver, false);
     await k.clock.advance(200);
-    await asked;
+    await requested;
     const off = new Keeper();
     off.keeper.update(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
     await off.keeper.ensure([101], 1_500);
@@ -410,9 +410,9 @@ describe('replication polling', () => {
         : never;
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
     k.keeper.update(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
-    const asked = k.keeper.ensure([], 1_500);
+    const requested = k.keeper.ensure([], 1_500);
     await settle();
-    await asked;
+    await requested;
     assert.equal(k.keeper.known.replicas?.size, 12);
     assert.equal(k.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
     k.dispose();

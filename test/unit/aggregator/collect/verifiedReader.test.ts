@@ -96,12 +96,12 @@ describe('VerifiedReader', () => {
 
   it('rechecks migrated groups only occasionally, or after a failure', async () => {
     const { clock, nodes, reader } = cluster();
-    const asked = (): number => nodes[0]?.calls.filter((path) => path === '/cluster/ha/groups').length ?? 0;
+    const requested = (): number => nodes[0]?.calls.filter((path) => path === '/cluster/ha/groups').length ?? 0;
     for (const _ of [1, 2]) assert.equal((await reader.read('haGroups')).state, 'movedToRules');
-    assert.equal(asked(), 1);
+    assert.equal(requested(), 1);
     await clock.advance(10_000);
     await reader.read('haGroups');
-    assert.equal(asked(), 2);
+    assert.equal(requested(), 2);
     for (const node of nodes) node.dead = failure('connectionRefused');
     await reader.read('haStatus');
     assert.equal((await reader.read('haGroups')).state, 'failed');

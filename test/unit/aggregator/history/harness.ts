@@ -58,7 +58,7 @@ export class RecordedFleet {
       store,
       config: { retentionDays: 30, maxRows: 1_000, readAlways: options.readAlways ?? false },
       clock,
-      askTime: () => Promise.resolve(options.clusterTimeMs ?? clock.now()),
+      readClusterTime: () => Promise.resolve(options.clusterTimeMs ?? clock.now()),
       logger: nullLogger,
     });
   }

@@ -9,7 +9,7 @@ import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuild
 /** Polls one cluster with this many nodes, each with one VM, and records the requests and results. */
 function watch(nodeCount: number, get: ClusterPaths['get']) {
   const clock = new FakeClock();
-  const asked: string[] = [];
+  const requests: string[] = [];
   const seen: Guest[] = [];
   const names = Array.from({ length: nodeCount }, (_, index) => `pve${index + 1}`);
   const records = {
@@ -21,7 +21,7 @@ function watch(nodeCount: number, get: ClusterPaths['get']) {
   const paths = (key: string): ClusterPaths => ({
     key,
     get: (path) => {
-      asked.push(path);
+      requests.push(path);
       return get(path);
     },
   });
@@ -31,7 +31,7 @@ function watch(nodeCount: number, get: ClusterPaths['get']) {
     onLook: (guests) => seen.push(...guests),
   });
   guestWatch.start();
-  return { clock, asked, seen, records, guestWatch };
+  return { clock, asked: requests, seen, records, guestWatch };
 }
 
 describe('the guest poller', () => {
@@ -55,11 +55,11 @@ describe('the guest poller', () => {
   });
 
   it('sends only one request to an unresponsive node, and keeps polling the others', async () => {
-    const { clock, asked, guestWatch } = watch(2, (path) =>
+    const { clock, asked: requests, guestWatch } = watch(2, (path) =>
       path.startsWith('/nodes/pve1/') ? new Promise(() => undefined) : Promise.resolve([]),
     );
     await clock.advance(9_000);
-    assert.deepEqual(asked, ['/nodes/pve1/qemu', ...Array(3).fill('/nodes/pve2/qemu')]);
+    assert.deepEqual(requests, ['/nodes/pve1/qemu', ...Array(3).fill('/nodes/pve2/qemu')]);
     guestWatch.dispose();
   });
 
@@ -78,21 +78,21 @@ describe('the guest poller', () => {
   });
 
   it('polls at most 25 nodes per second, and each node at most every four seconds', async () => {
-    const { clock, asked, guestWatch } = watch(60, async () => []);
+    const { clock, asked: requests, guestWatch } = watch(60, async () => []);
     await clock.advance(1_000);
-    assert.ok(asked.length <= 30, `${asked.length} requests in the first second`);
+    assert.ok(requests.length <= 30, `${requests.length} requests in the first second`);
     await clock.advance(2_900);
-    assert.equal(new Set(asked).size, 60);
-    assert.equal(asked.length, 60);
+    assert.equal(new Set(requests).size, 60);
+    assert.equal(requests.length, 60);
     await clock.advance(4_000);
-    assert.equal(asked.length, 120);
+    assert.equal(requests.length, 120);
     guestWatch.dispose();
   });
 
   it('does not poll a fleet of more than 200 nodes', async () => {
-    const { clock, asked, guestWatch } = watch(201, async () => []);
+    const { clock, asked: requests, guestWatch } = watch(201, async () => []);
     await clock.advance(60_000);
-    assert.deepEqual(asked, []);
+    assert.deepEqual(requests, []);
     guestWatch.dispose();
   });
 });

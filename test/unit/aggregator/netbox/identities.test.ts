@@ -27,10 +27,10 @@ for (const [place, start] of places())
       await update(netbox, fleetOf({ guests }));
       const { 103: _gone, ...left } = guests;
       const renamed = fleetOf({ key: 'production', guests: left });
-      const asked = await update(netbox, renamed);
-      assert.deepEqual(asked.plan.changes, []);
+      const prompted = await update(netbox, renamed);
+      assert.deepEqual(prompted.plan.changes, []);
       assert.deepEqual(
-        asked.plan.questions.map(({ key, origin }) => [key, origin]),
+        prompted.plan.questions.map(({ key, origin }) => [key, origin]),
         [['cluster:production', netboxChangeMessages.originOtherConfig({ cluster: 'prod' })]],
       );
       const { outcome, plan } = await update(netbox, renamed, { adopt: ['cluster:production'] });

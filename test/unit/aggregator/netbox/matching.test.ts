@@ -19,7 +19,7 @@ import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
 const { vms, cards, devices, clusters, addresses } = paths;
 
-const asked = ({ plan }: Awaited<ReturnType<typeof update>>) =>
+const questionsOf = ({ plan }: Awaited<ReturnType<typeof update>>) =>
   plan.questions.map(({ key, id }) => [key, id]);
 const edge = (guests = {}) =>
   fleetOf({ key: 'edge', cluster: { name: 'edge' }, nodes: [{ ip: '10.9.0.1' }], guests });
@@ -36,7 +36,7 @@ describeOnNetBox('matching', (use, isReal) => {
     const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
     const first = await update(netbox, fleet);
     assert.deepEqual(
-      [asked(first), first.sent.writes],
+      [questionsOf(first), first.sent.writes],
       [
         [
           ['device:prod/pve1', device],
@@ -67,7 +67,7 @@ describeOnNetBox('matching', (use, isReal) => {
       mac_address: macOf(101),
       ...on(await netbox.put(cards, { virtual_machine: vm, name: 'eth0' })),
     });
-    assert.deepEqual(asked(await update(netbox, fleet)), [
+    assert.deepEqual(questionsOf(await update(netbox, fleet)), [
       ['device:prod/pve1', device],
       ['vm:prod/101', vm],
     ]);
@@ -144,12 +144,12 @@ describeOnNetBox('matching', (use, isReal) => {
     await update(netbox, fleet('a'));
     const { id } = await netbox.named(vms, 'web');
     const open = await update(netbox, fleet('b'));
-    assert.deepEqual([asked(open), open.plan.gone, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
+    assert.deepEqual([questionsOf(open), open.plan.gone, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
     await settle(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
-    assert.deepEqual(asked(await update(netbox, fleet('b'))), []);
+    assert.deepEqual(questionsOf(await update(netbox, fleet('b'))), []);
     await settle(netbox, fleet('c'), { answers: { 'prod/101': 'new' } });
     const after = await update(netbox, fleet('c'));
-    assert.deepEqual([asked(after), after.plan.gone.map((gone) => gone.id)], [[], [id]]);
+    assert.deepEqual([questionsOf(after), after.plan.gone.map((gone) => gone.id)], [[], [id]]);
   });
 
   it('moves the VM of a guest that moved to another cluster, and asks while the former cluster is not read', async () => {
@@ -160,7 +160,7 @@ describeOnNetBox('matching', (use, isReal) => {
     };
     await update(netbox, joined(fleetOf({ guests: { 101: guest } }), edge()));
     const { id } = await netbox.named(vms, 'cad');
-    assert.deepEqual(asked(await update(netbox, edge({ 205: guest }))), [['vm:edge/205', id]]);
+    assert.deepEqual(questionsOf(await update(netbox, edge({ 205: guest }))), [['vm:edge/205', id]]);
     const { plan } = await settle(netbox, joined(fleetOf(), edge({ 205: guest })));
     assert.deepEqual([plan.gone, (await netbox.all(vms)).length], [[], 1]);
     const { id: cluster, scope_id: site } = await netbox.named(clusters, 'edge');
@@ -223,7 +223,7 @@ describeOnNetBox('matching', (use, isReal) => {
       cluster: (await netbox.named(clusters, 'prod')).id,
       tags,
     });
-    assert.deepEqual(asked(await update(netbox, fleetOf({ guests: { 101: { name: 'web' } } }))), [
+    assert.deepEqual(questionsOf(await update(netbox, fleetOf({ guests: { 101: { name: 'web' } } }))), [
       ['vm:prod/101', vm],
     ]);
   });

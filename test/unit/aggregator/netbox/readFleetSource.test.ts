@@ -9,9 +9,9 @@ import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuild
 
 describe('guests whose configuration cannot be read', () => {
   it('are reported as problems, without requests to offline nodes', async () => {
-    const asked: string[] = [];
+    const requests: string[] = [];
     const get = async (path: string): Promise<unknown> => {
-      asked.push(path);
+      requests.push(path);
       if (path === '/nodes/pve1/network') return [];
       throw new Error('no answer in time');
     };
@@ -22,7 +22,7 @@ describe('guests whose configuration cannot be read', () => {
       guests: [buildGuest(101, { node: 'pve1' }), buildGuest(102, { node: 'pve2' })],
     };
     const source = await readFleetSource(records, [{ key: 'prod', get }], () => undefined);
-    assert.deepEqual(asked, [
+    assert.deepEqual(requests, [
       '/nodes/pve1/qemu',
       '/nodes/pve1/network',
       '/nodes/pve1/qemu/101/config?current=1',

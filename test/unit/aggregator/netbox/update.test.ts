@@ -201,9 +201,9 @@ for (const [place, start] of places())
       const byHand = await netbox.put(vms, { name: 'Web', cluster: cluster.id, description: 'by hand' });
       const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } });
 
-      const asked = await update(netbox, fleet);
+      const prompted = await update(netbox, fleet);
       assert.deepEqual(
-        asked.plan.questions.map(({ key, id }) => [key, id]),
+        prompted.plan.questions.map(({ key, id }) => [key, id]),
         [['vm:prod/101', byHand]],
       );
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['Web', 'db']);

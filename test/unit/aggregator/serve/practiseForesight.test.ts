@@ -22,30 +22,30 @@ function practiceOver(resourceCount: number) {
     ),
     guests: Array.from({ length: resourceCount }, (_, at) => buildGuest(100 + at)),
   };
-  const asked: string[] = [];
+  const runs: string[] = [];
   const practice = practiseForesight(
     { onDidChange: changed.event, records: () => records },
     clock,
     (picture, lost) => {
-      asked.push(`${lost.join()} ${picture.resources.length} ${picture.guests.length}`);
+      runs.push(`${lost.join()} ${picture.resources.length} ${picture.guests.length}`);
       return whatIf(picture, lost);
     },
   );
   const read = (): void => changed.fire({ ...head, upserted: records, removed: [] });
-  return { clock, asked, practice, read };
+  return { clock, asked: runs, practice, read };
 }
 
 describe('prediction warm-up', () => {
   it('runs a few small predictions on a large cluster, asynchronously and only once', async () => {
-    const { clock, asked, read } = practiceOver(1_000);
+    const { clock, asked: runs, read } = practiceOver(1_000);
     read();
-    assert.deepEqual(asked, [], 'publishing the records is not delayed');
+    assert.deepEqual(runs, [], 'publishing the records is not delayed');
     await clock.advance(0);
-    assert.equal(asked.length, 10);
-    assert.deepEqual(asked.slice(0, 4), ['pve1 300 300', 'pve2 300 300', 'pve3 300 300', 'pve1 300 300']);
+    assert.equal(runs.length, 10);
+    assert.deepEqual(runs.slice(0, 4), ['pve1 300 300', 'pve2 300 300', 'pve3 300 300', 'pve1 300 300']);
     read();
     await clock.advance(0);
-    assert.equal(asked.length, 10);
+    assert.equal(runs.length, 10);
   });
 
   it('is skipped for small clusters and stops on disposal', async () => {

@@ -156,8 +156,8 @@ describe('rows of the Activity view', () => {
 
   it('show the current state of that request', () => {
     const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
-    const asked = { index: 0, op: 'delete', kind: 'qemu', vmid: 105, deletion_request_id: 42 };
-    const results = [{ ...asked, status: 'delete-pending-approval', message: 'It waits.' }];
+    const deletion = { index: 0, op: 'delete', kind: 'qemu', vmid: 105, deletion_request_id: 42 };
+    const results = [{ ...deletion, status: 'delete-pending-approval', message: 'It waits.' }];
     const itemWith = (fields: object) => {
       const requests = [requestWith({ id: 42, ...fields })];
       return rowsOf({ requests, runs: [run({ results })] })[0]?.children[0];

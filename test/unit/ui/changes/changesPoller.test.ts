@@ -11,7 +11,7 @@ import { meWith, requestWith } from './deletionSupport.ts';
 
 /** A server that implements the four requests of the poller. */
 class FakeServer {
-  asked = 0;
+  requestCount = 0;
   requests: DeletionRequest[] = [];
   me: () => Promise<Me> = () => Promise.resolve(meWith());
   isLive = true;
@@ -19,7 +19,7 @@ class FakeServer {
   get connection() {
     const intent = {
       me: () => {
-        this.asked += 1;
+        this.requestCount += 1;
         return this.me();
       },
       deletionRequests: ({ states }: { readonly states: readonly string[] }) =>
@@ -48,20 +48,20 @@ describe('ChangesPoller', () => {
 
   it('polls slowly in the background, faster while watched, and fastest while a request executes', async () => {
     await desk.refresh();
-    assert.equal(server.asked, 1);
+    assert.equal(server.requestCount, 1);
     await clock.advance(29_000);
-    assert.equal(server.asked, 1);
+    assert.equal(server.requestCount, 1);
     await clock.advance(1_000);
-    assert.equal(server.asked, 2);
+    assert.equal(server.requestCount, 2);
     const watch = desk.watch();
     await settle();
-    assert.equal(server.asked, 3);
+    assert.equal(server.requestCount, 3);
     await clock.advance(5_000);
-    assert.equal(server.asked, 4);
+    assert.equal(server.requestCount, 4);
     server.requests = [requestWith({ state: 'executing' })];
     await clock.advance(5_000);
     await clock.advance(1_500);
-    assert.equal(server.asked, 6);
+    assert.equal(server.requestCount, 6);
     watch.dispose();
   });
 
@@ -70,7 +70,7 @@ describe('ChangesPoller', () => {
     await desk.refresh();
     server.isLive = false;
     await desk.refresh();
-    assert.equal(server.asked, 1);
+    assert.equal(server.requestCount, 1);
     assert.equal(desk.request('api', 42)?.vmid, 105);
     assert.equal(desk.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
   });
@@ -84,7 +84,7 @@ describe('ChangesPoller', () => {
     assert.equal(desk.picture('api')?.isOffered, true);
     desk.connectionsChanged();
     await settle();
-    assert.equal(server.asked, 1);
+    assert.equal(server.requestCount, 1);
   });
 
   it('keeps the last snapshot along with the error when a poll fails', async () => {
@@ -119,7 +119,7 @@ describe('ChangesPoller', () => {
     answers[1]?.(meWith({ actor: 'after' }));
     await Promise.all(after);
     assert.equal(desk.picture('api')?.me?.actor, 'after');
-    assert.equal(server.asked, 2);
+    assert.equal(server.requestCount, 2);
   });
 
   it('discards the previous identity even if the next poll fails', async () => {

@@ -95,10 +95,10 @@ describe('the page of an approval request', () => {
       Object.keys(decisions(page({ request: requestWith({ action }) }))).at(-1);
     assert.equal(labelOf('rollback'), `${rollbackRequestMessages.command({ guest })}…`);
     assert.equal(labelOf('move'), `${unknownRequestMessages.command({ guest })}…`);
-    const asked = executeConfirmation(requestWith({ action: 'move' }), nowMs);
-    assert.ok(asked.kind === 'typed');
+    const confirmation = executeConfirmation(requestWith({ action: 'move' }), nowMs);
+    assert.ok(confirmation.kind === 'typed');
     assert.equal(
-      asked.prompt,
+      confirmation.prompt,
       `${requestStateMessages.unknownLoss()} ${approvalViewMessages.typeNameToConfirm()}`,
     );
   });
@@ -281,7 +281,7 @@ describe('the page of an approval request', () => {
       requestWith(),
       compared({ live: 'changed', changes: [{ key: 'cores', when_asked: '2', now: '4' }] }),
     );
-    assert.match(texts.asked, /^cores: 2$/m);
+    assert.match(texts.requested, /^cores: 2$/m);
     assert.match(texts.now, /^cores: 4$/m);
     assert.match(texts.now, /^scsi0: /m);
     const gone = comparisonTexts(requestWith(), compared({ live: 'gone' }));

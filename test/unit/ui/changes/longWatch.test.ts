@@ -26,7 +26,7 @@ describe('watching a long operation', () => {
         await until;
         seen.push('closed');
       },
-      ask: (watchedMs) => {
+      prompt: (watchedMs) => {
         seen.push(`prompt at ${watchedMs / 1000}s`);
         return new Promise((resolve) => {
           answer = (button) => {

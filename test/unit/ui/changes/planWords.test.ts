@@ -58,34 +58,34 @@ describe('the confirmation of a plan', () => {
     .join(', ');
 
   it('is a short question for an open cluster', () => {
-    const asked = applyConfirmation(buildPlan(), 'lab', 'open', null);
-    assert.ok(asked.kind === 'modal');
-    assert.equal(asked.title, changeTextMessages.applyQuestion({ count: 3, cluster: 'lab' }));
-    assert.equal(asked.button, changeTextMessages.applyButton({ count: 3 }));
-    assert.equal(asked.detail, changeTextMessages.applySummary({ counts, cluster: 'lab', level: 'open' }));
+    const confirmation = applyConfirmation(buildPlan(), 'lab', 'open', null);
+    assert.ok(confirmation.kind === 'modal');
+    assert.equal(confirmation.title, changeTextMessages.applyQuestion({ count: 3, cluster: 'lab' }));
+    assert.equal(confirmation.button, changeTextMessages.applyButton({ count: 3 }));
+    assert.equal(confirmation.detail, changeTextMessages.applySummary({ counts, cluster: 'lab', level: 'open' }));
   });
 
   it('lists the consequences for a guarded cluster', () => {
-    const asked = applyConfirmation(buildPlan(), 'lab', 'guarded', null);
-    assert.ok(asked.kind === 'modal');
+    const confirmation = applyConfirmation(buildPlan(), 'lab', 'guarded', null);
+    assert.ok(confirmation.kind === 'modal');
     assert.match(
-      asked.detail,
+      confirmation.detail,
       messagePattern(changeTextMessages.changeOnNode, {
         change: changeTextMessages.createGuest({ guest: vmLabel(140, 'web-4') }),
         node: 'pve2',
       }),
     );
     assert.match(
-      asked.detail,
+      confirmation.detail,
       messagePattern(changeTextMessages.haConsequence, { consequence: 'Rule keep-db goes too.' }),
     );
-    assert.match(asked.detail, messagePattern(changeTextMessages.guestsKeepRunning));
-    assert.match(asked.detail, messagePattern(changeTextMessages.deletionsNeedApproval));
+    assert.match(confirmation.detail, messagePattern(changeTextMessages.guestsKeepRunning));
+    assert.match(confirmation.detail, messagePattern(changeTextMessages.deletionsNeedApproval));
   });
 
   it('requires typing the name of a protected cluster', () => {
-    const asked = applyConfirmation(buildPlan(), 'prod', 'protected', 252_000);
-    assert.deepEqual(asked, {
+    const confirmation = applyConfirmation(buildPlan(), 'prod', 'protected', 252_000);
+    assert.deepEqual(confirmation, {
       kind: 'typed',
       title: changeTextMessages.applyProtectedTitle({ cluster: 'prod' }),
       prompt: [
@@ -99,9 +99,9 @@ describe('the confirmation of a plan', () => {
   });
 
   it('requires the published phrase to enable writes', () => {
-    const asked = writesConfirmation('prod-api');
-    assert.ok(asked.kind === 'typed');
-    assert.equal(asked.expected, 'allow-edit-and-add-actions');
-    assert.equal(asked.prompt, changeTextMessages.enableWritesPrompt({ phrase: asked.expected }));
+    const confirmation = writesConfirmation('prod-api');
+    assert.ok(confirmation.kind === 'typed');
+    assert.equal(confirmation.expected, 'allow-edit-and-add-actions');
+    assert.equal(confirmation.prompt, changeTextMessages.enableWritesPrompt({ phrase: confirmation.expected }));
   });
 });

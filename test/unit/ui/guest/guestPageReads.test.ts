@@ -13,13 +13,13 @@ import { only, openModel } from '../support.ts';
 describe('polling of the guest page', () => {
   it('reloads when the guest stops, but not when only its metrics change', async () => {
     const bench = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
-    const asked: string[] = [];
+    const requests: string[] = [];
     only(bench).detail = async () => {
-      asked.push('detail');
+      requests.push('detail');
       return buildDetail({ vmid: 101 });
     };
     only(bench).answers = (path) => {
-      asked.push(path.split('/').at(-1) ?? '');
+      requests.push(path.split('/').at(-1) ?? '');
       throw new Error('not now');
     };
     const page = openGuestPage(
@@ -29,14 +29,14 @@ describe('polling of the guest page', () => {
     );
     page?.setVisible?.(true);
     await settle();
-    asked.splice(0);
+    requests.splice(0);
 
     only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
     await bench.clock.advance(250);
-    assert.deepEqual(asked, []);
+    assert.deepEqual(requests, []);
     only(bench).change({ guests: [buildGuest(101, { status: 'stopped' })] });
     await bench.clock.advance(250);
-    assert.deepEqual(asked, ['detail', 'facts']);
+    assert.deepEqual(requests, ['detail', 'facts']);
     page?.dispose();
   });
 

@@ -9,7 +9,7 @@ import { reportOf, stateOf } from './support.ts';
 
 /** A server that syncs to NetBox and records its requests. */
 class FakeServer {
-  readonly asked: string[] = [];
+  readonly requests: string[] = [];
   state: NetBoxState | null = stateOf();
   isLive = true;
   failure: Error | null = null;
@@ -17,7 +17,7 @@ class FakeServer {
 
   get connection() {
     const answer = <T>(name: string, value: T): Promise<T> => {
-      this.asked.push(name);
+      this.requests.push(name);
       const failure = this.failure ?? (name === 'difference' ? this.comparisonFailure : null);
       return failure === null ? Promise.resolve(value) : Promise.reject(failure);
     };
@@ -31,7 +31,7 @@ class FakeServer {
   }
 
   times(name: string): number {
-    return this.asked.filter((entry) => entry === name).length;
+    return this.requests.filter((entry) => entry === name).length;
   }
 }
 

@@ -68,7 +68,7 @@ describe('the impact of an HA operation', () => {
   });
 
   it('needs confirmation only if a running guest will stop', () => {
-    const ask = (state: string, status: string) => {
+    const confirm = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
       const order = { verb: 'set_ha_state', guests: some, options: { state } } as const;
       return operateConfirmation(
@@ -79,13 +79,13 @@ describe('the impact of an HA operation', () => {
         haMeaning(modelWith(), clusterId, order, builtAtMs),
       );
     };
-    const question = ask('disabled', 'running');
+    const question = confirm('disabled', 'running');
     assert.match(
       question?.kind === 'modal' ? question.detail : '',
       messagePattern(haImpactMessages.shutsDownOne),
     );
-    assert.equal(ask('disabled', 'stopped'), null);
-    assert.equal(ask('ignored', 'running'), null);
+    assert.equal(confirm('disabled', 'stopped'), null);
+    assert.equal(confirm('ignored', 'running'), null);
   });
 
   it('includes the downtime of a move', () => {

@@ -26,9 +26,9 @@ describe('searching by address', () => {
     const fleet = { ...buildFleet('prod'), guests: [buildGuest(101, { name: 'db' }), buildGuest(102)] };
     const bench = openModel({ demo: fleet });
     let read = 1;
-    const asked: unknown[] = [];
+    const requests: unknown[] = [];
     only(bench).answers = (path, query) => {
-      asked.push([path, query]);
+      requests.push([path, query]);
       const hits = read > 1 ? [{ cluster: 'prod', vmid: 101, address: '10.0.0.5' }] : [];
       return { hits, total: hits.length, guestsAsked: 1_200, guestsRead: read };
     };
@@ -45,16 +45,16 @@ describe('searching by address', () => {
     assert.deepEqual(find('10.0.0.5 cluster:prod'), []);
     assert.equal(search.hint, searchMessages.searchingAddress());
     await bench.clock.advance(300);
-    assert.deepEqual(asked, [['/fleet/guests', { address: '10.0.0.5', cluster: 'prod' }]]);
+    assert.deepEqual(requests, [['/fleet/guests', { address: '10.0.0.5', cluster: 'prod' }]]);
     assert.equal(search.hint, searchMessages.addressProgress({ scanned: 1, total: '1,200' }));
     read = 1_200;
     await bench.clock.advance(1_500);
     assert.deepEqual(find('10.0.0.5 cluster:prod'), [
       `101 db | 10.0.0.5 · prod · pve1 · ${guestStateMessages.running()}`,
     ]);
-    assert.deepEqual([search.hint, renewals, asked.length], [null, 2, 2]);
+    assert.deepEqual([search.hint, renewals, requests.length], [null, 2, 2]);
     await bench.clock.advance(10_000);
-    assert.equal(asked.length, 2);
+    assert.equal(requests.length, 2);
     assert.deepEqual(find('db is:guest').length, 1);
     search.dispose();
   });

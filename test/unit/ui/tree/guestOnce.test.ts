@@ -117,7 +117,7 @@ describe('a guest with HA in the tree', () => {
       });
       return `${tree.row(withHa)?.tone}: ${tree.row(withHa)?.description}`;
     };
-    const asked = (state: string) => ({ state, requestState: state });
+    const inState = (state: string) => ({ state, requestState: state });
     assert.equal(
       reads({ lock: 'backup' }),
       `held: ${guestStateMessages.locked({ lock: 'backup' })} · ${started} · pve1`,
@@ -127,9 +127,9 @@ describe('a guest with HA in the tree', () => {
       `unknown: ${guestStateMessages.unknown()} · ${started} · pve1`,
     );
     assert.equal(reads({ status: 'io-error' }), `fail: ${ioError} · pve1`);
-    assert.equal(reads({}, asked('ignored')), `off: ${ignored} · ${running} · pve1`);
+    assert.equal(reads({}, inState('ignored')), `off: ${ignored} · ${running} · pve1`);
     assert.equal(
-      reads({ status: 'stopped' }, asked('disabled')),
+      reads({ status: 'stopped' }, inState('disabled')),
       `off: ${haResourceStateMessages.disabled()} · pve1`,
     );
     assert.equal(

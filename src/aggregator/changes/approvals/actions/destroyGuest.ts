@@ -30,7 +30,7 @@ export const destroyGuest: GuardedAction = {
 
   findTarget: () => Promise.resolve(null),
 
-  async obstacleToAsk({ cluster, vmid, kind, node }, live, { api }) {
+  async requestBlocker({ cluster, vmid, kind, node }, live, { api }) {
     const { config } = live.snapshot;
     if (config.protection === '1')
       return {

@@ -64,7 +64,7 @@ export interface GuardedAction {
   /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
   findTarget(cluster: IntentCluster, wish: ActionWish): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */
-  obstacleToAsk(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
+  requestBlocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
   /** Returns what prevents executing the action now. */
   obstacle(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
   /** Lists the side effects for the approver; `null` when they cannot be read. */

@@ -72,7 +72,7 @@ export const rollBackGuest: GuardedAction = {
     };
   },
 
-  obstacleToAsk: (subject, live, cluster) => rollBackGuest.obstacle(subject, live, cluster),
+  requestBlocker: (subject, live, cluster) => rollBackGuest.obstacle(subject, live, cluster),
 
   /** Checks that the snapshot is still the requested one, because its name may have been reused. */
   async obstacle(subject, _live, { api }) {
