@@ -193,10 +193,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetWaitMs ?? 2_000,
   });
-  const books = new FleetAddressIndex(collector);
+  const addressIndex = new FleetAddressIndex(collector);
   registerFactsRoutes(registrar, {
     collector,
-    books,
+    addressIndex,
     clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetWaitMs ?? 2_000,
@@ -248,7 +248,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const end = async (): Promise<void> => {
     revocations.dispose();
     hub.dispose();
-    books.dispose();
+    addressIndex.dispose();
     acknowledgements?.dispose();
     runStreams?.dispose();
     // The server waits for all open connections, but Node does not track upgraded WebSocket connections.

@@ -15,7 +15,7 @@ const hitLimit = 200;
 export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
   readonly #pace = new GuestPace(() => 0, clusterPaceMs);
-  readonly #books = new Map<string, { readonly cache: GuestConfigCache; readonly book: GuestAddressIndex }>();
+  readonly #indexes = new Map<string, { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }>();
 
   constructor(collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>) {
     this.#collector = collector;
@@ -25,15 +25,15 @@ export class FleetAddressIndex implements Disposable {
   open(cluster: string): GuestAddressIndex | null {
     const records = this.#collector.records(cluster);
     const cache = this.#collector.guestConfigCache(cluster);
-    const known = this.#books.get(cluster);
+    const known = this.#indexes.get(cluster);
     // A cluster that was removed and added again has new connections, and may be a different cluster.
     if (known !== undefined && known.cache !== cache) this.#forget(cluster);
     if (records === null || cache === null) return null;
-    const book =
-      this.#books.get(cluster)?.book ?? new GuestAddressIndex(cache, this.#pace, () => this.#forget(cluster));
-    this.#books.set(cluster, { cache, book });
-    book.touch(records);
-    return book;
+    const index =
+      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#pace, () => this.#forget(cluster));
+    this.#indexes.set(cluster, { cache, index });
+    index.touch(records);
+    return index;
   }
 
   /** Finds guests with an address that starts with this text. Yields to the event loop between clusters. */
@@ -43,10 +43,10 @@ export class FleetAddressIndex implements Disposable {
     let guestsAsked = 0;
     let guestsRead = 0;
     for (const cluster of clusters) {
-      const book = this.open(cluster);
+      const index = this.open(cluster);
       guestsAsked += this.#collector.records(cluster)?.guests.length ?? 0;
-      guestsRead += book?.entries.size ?? 0;
-      for (const [vmid, { value }] of book?.entries ?? []) {
+      guestsRead += index?.entries.size ?? 0;
+      for (const [vmid, { value }] of index?.entries ?? []) {
         const best = value.addresses.includes(wanted)
           ? wanted
           : value.addresses.find((each) => each.startsWith(wanted));
@@ -60,12 +60,12 @@ export class FleetAddressIndex implements Disposable {
   }
 
   dispose(): void {
-    for (const { book } of this.#books.values()) book.dispose();
-    this.#books.clear();
+    for (const { index } of this.#indexes.values()) index.dispose();
+    this.#indexes.clear();
   }
 
   #forget(cluster: string): void {
-    this.#books.get(cluster)?.book.dispose();
-    this.#books.delete(cluster);
+    this.#indexes.get(cluster)?.index.dispose();
+    this.#indexes.delete(cluster);
   }
 }

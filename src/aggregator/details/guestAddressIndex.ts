@@ -10,7 +10,7 @@ import type { GuestReader } from '../collect/guestReader.ts';
 import { readGuestInside } from './guestInside.ts';
 
 /** The indexed data of one guest. */
-interface BookEntry {
+interface IndexEntry {
   /** IP addresses without prefix length and MAC addresses, normalized and in lowercase. */
   readonly addresses: readonly string[];
   /** Total disk size in bytes per storage. `null` if the size of a disk is unknown. */
@@ -26,7 +26,7 @@ const rereadMs = 30 * 60_000;
 /** Indexes the addresses and disks of a cluster's guests. It reads guests only while searches keep arriving. */
 export class GuestAddressIndex implements Disposable {
   readonly #cache: GuestConfigCache;
-  readonly #view: GuestReader<BookEntry>;
+  readonly #view: GuestReader<IndexEntry>;
   readonly #ended: () => void;
   /** The last seen status of each guest. */
   readonly #statuses = new Map<number, string | null>();
@@ -48,7 +48,7 @@ export class GuestAddressIndex implements Disposable {
   }
 
   /** The guests indexed so far, by VMID. */
-  get entries(): ReadonlyMap<number, { readonly value: BookEntry }> {
+  get entries(): ReadonlyMap<number, { readonly value: IndexEntry }> {
     return this.#view.readings;
   }
 
@@ -92,7 +92,7 @@ export class GuestAddressIndex implements Disposable {
     this.#view.noteChanged(moved);
   }
 
-  async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<BookEntry | null> {
+  async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<IndexEntry | null> {
     const configured = configuredParts(kind, config);
     if (configured === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';

@@ -26,7 +26,7 @@ interface Part<T> {
 export async function readStorageDetail(
   { get }: ClusterPaths,
   records: FleetRecords,
-  book: GuestAddressIndex,
+  index: GuestAddressIndex,
   wanted: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
   clock: Clock,
 ): Promise<StorageDetail> {
@@ -54,10 +54,10 @@ export async function readStorageDetail(
     read(`${path}/status`, (data) => readStorageFills([data])?.[0] ?? null),
     read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageFills),
     storage.type === 'lvmthin' ? readThinPool(storage.name, ownPath, read) : { value: null, error: null },
-    book.caughtUp(guestsWaitMs),
+    index.caughtUp(guestsWaitMs),
   ]);
   const entries = near.flatMap(({ vmid }) => {
-    const entry = book.entries.get(vmid);
+    const entry = index.entries.get(vmid);
     return entry === undefined ? [] : [{ vmid, disks: entry.value.disks }];
   });
   return {

@@ -15,7 +15,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface FactsRoutesOptions {
   readonly collector: FleetCollector;
-  readonly books: FleetAddressIndex;
+  readonly addressIndex: FleetAddressIndex;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
   readonly maxAgeMs: number;
@@ -24,7 +24,7 @@ export interface FactsRoutesOptions {
 
 /** Registers the routes for guest, storage and task details, which are read on demand. */
 export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRoutesOptions): void {
-  const { collector, books, clock, maxAgeMs, waitMs } = options;
+  const { collector, addressIndex, clock, maxAgeMs, waitMs } = options;
 
   const fresh = async (
     key: string,
@@ -57,8 +57,8 @@ export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRou
     const storage = records.storages.find(
       ({ name, node }) => name === params.storage && (node === null || node === query.node),
     );
-    const book = books.open(params.cluster);
-    if (storage === undefined || book === null)
+    const index = addressIndex.open(params.cluster);
+    if (storage === undefined || index === null)
       throw ReplyError.application(
         404,
         query.node === undefined
@@ -66,7 +66,7 @@ export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRou
           : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
         apiErrorMessages.storageNotFoundHint(),
       );
-    return readStorageDetail(paths, records, book, { storage, timeframe: query.timeframe ?? 'week' }, clock);
+    return readStorageDetail(paths, records, index, { storage, timeframe: query.timeframe ?? 'week' }, clock);
   });
 
   registrar.route(routes.failedTasks, async ({ query }) => {
@@ -95,6 +95,6 @@ export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRou
     if (query.cluster !== undefined) await fresh(query.cluster);
     else await collector.ensureFresh(maxAgeMs, waitMs);
     const keys = query.cluster === undefined ? collector.readers.map(({ key }) => key) : [query.cluster];
-    return books.search(query.address, keys);
+    return addressIndex.search(query.address, keys);
   });
 }

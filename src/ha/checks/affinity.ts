@@ -6,18 +6,18 @@ import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
-import { type RuleBook, ruleCalled } from './ruleBook.ts';
+import { type RuleAnalysis, ruleCalled } from './ruleBook.ts';
 
 const maxListedNodes = 4;
 
 /** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */
 export function brokenAffinity(
   picture: ClusterPicture,
-  book: RuleBook,
+  analysis: RuleAnalysis,
   { resting, moving }: RestingPicture,
 ): Finding[] {
   const places = placesOf(resting);
-  return book.inForce.flatMap((rule): Finding[] => {
+  return analysis.inForce.flatMap((rule): Finding[] => {
     // While one of the resources is moving, the others wait for it.
     if (rule.kind !== 'resource' || [...rule.resources].some((sid) => moving.has(sid))) return [];
     const byNode = new Map<string, string[]>();
@@ -33,7 +33,7 @@ export function brokenAffinity(
       return [...byNode]
         .filter(([, sids]) => sids.length > 1)
         .map(([node, sids]) => {
-          const why = whyLeftSo(sids, picture, book, places);
+          const why = whyLeftSo(sids, picture, analysis, places);
           return {
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
@@ -47,7 +47,7 @@ export function brokenAffinity(
         });
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
-    const why = whyLeftSo(sids, picture, book, places);
+    const why = whyLeftSo(sids, picture, analysis, places);
     const where = [...byNode].map(([node, sids]) =>
       checkMessages.resourcesOnNode({ sids: saidAll(sids), node: said(node) }),
     );
@@ -78,13 +78,13 @@ export function brokenAffinity(
 function whyLeftSo(
   sids: readonly string[],
   picture: ClusterPicture,
-  book: RuleBook,
+  analysis: RuleAnalysis,
   places: ReadonlyMap<string, string>,
 ): string | null {
   const usable = usableNodes(picture);
   const reasons = sids.map((sid) => {
-    const { preferred } = nodeChoice(sid, book.compiled, usable);
-    const blocking = inTheWay(sid, preferred, book, places);
+    const { preferred } = nodeChoice(sid, analysis.compiled, usable);
+    const blocking = inTheWay(sid, preferred, analysis, places);
     return blocking === null
       ? null
       : checkMessages.affinityBlocked({

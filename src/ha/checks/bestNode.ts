@@ -6,7 +6,7 @@ import { about, type FamilyFindings, type Finding, type FindingsInput, titled } 
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf } from './inTheWay.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
-import { type RuleBook, ruleCalled, ruleSubject } from './ruleBook.ts';
+import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
 
 /**
  * How long the cluster must be stable before a resource on a less preferred node is reported, in milliseconds. The HA
@@ -20,11 +20,11 @@ export const restNeededMs = 60_000;
  */
 export function notOnBestNode(
   { picture, nowMs, atRestSinceMs }: FindingsInput,
-  book: RuleBook,
+  analysis: RuleAnalysis,
   { resting, moving }: RestingPicture,
 ): FamilyFindings {
   const { nodes, groups, cluster } = picture;
-  const { compiled, inForce, unclear } = book;
+  const { compiled, inForce, unclear } = analysis;
   const isQuiet =
     atRestSinceMs !== null &&
     nowMs - atRestSinceMs >= restNeededMs &&
@@ -54,7 +54,7 @@ export function notOnBestNode(
     const failback = reportedFailback(resource, groups);
     if (failback === null) unreported += 1;
     if (failback !== true) return [];
-    const isBlocked = inTheWay(sid, preferred, book, places) !== null;
+    const isBlocked = inTheWay(sid, preferred, analysis, places) !== null;
     const id = ruleOf.get(sid);
     const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, picture);
     const preferredNames = saidAll(preferred, 'or');

@@ -8,7 +8,7 @@ import { whyHidden } from './hiddenParts.ts';
 import { infeasibleRules } from './infeasible.ts';
 import { notChecked, whyNotCurrent, whyNotRead } from './notChecked.ts';
 import { unknownGroups, unknownGuests, unknownNodes } from './references.ts';
-import { readRuleBook } from './ruleBook.ts';
+import { analyzeRules } from './ruleBook.ts';
 import { disarmedLong, twoVotes } from './stack.ts';
 import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
 import { unmanagedGuests } from './unmanaged.ts';
@@ -59,18 +59,18 @@ function families(input: FindingsInput): Family[] {
     {
       needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
       find: () => {
-        const book = readRuleBook(picture);
+        const analysis = analyzeRules(picture);
         const rest = restingPicture(picture);
-        const best = notOnBestNode(input, book, rest);
+        const best = notOnBestNode(input, analysis, rest);
         return {
           findings: [
-            ...infeasibleRules(picture, book),
-            ...outsideStrictNodes(picture, book, rest),
-            ...brokenAffinity(picture, book, rest),
+            ...infeasibleRules(picture, analysis),
+            ...outsideStrictNodes(picture, analysis, rest),
+            ...brokenAffinity(picture, analysis, rest),
             ...best.findings,
-            ...singleNodeStrict(picture, book),
+            ...singleNodeStrict(picture, analysis),
           ],
-          unknowns: [...book.unknowns, ...rest.unknowns, ...best.unknowns],
+          unknowns: [...analysis.unknowns, ...rest.unknowns, ...best.unknowns],
         };
       },
     },

@@ -1,6 +1,6 @@
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import type { Resting } from './atRest.ts';
-import type { RuleBook } from './ruleBook.ts';
+import type { RuleAnalysis } from './ruleBook.ts';
 
 /**
  * Returns the resources that block all of `nodes` for `sid` through negative affinity, or `null` if one of the nodes
@@ -9,7 +9,7 @@ import type { RuleBook } from './ruleBook.ts';
 export function inTheWay(
   sid: string,
   nodes: readonly string[],
-  { compiled }: RuleBook,
+  { compiled }: RuleAnalysis,
   places: ReadonlyMap<string, string>,
 ): string[] | null {
   const others = [...(compiled.apart.get(sid) ?? [])];

@@ -5,7 +5,7 @@ import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
-import { type RuleBook, ruleSubject } from './ruleBook.ts';
+import { type RuleAnalysis, ruleSubject } from './ruleBook.ts';
 
 interface ConflictTexts {
   readonly title: { message(params: { rules: string; sids: string; count: number }): Message };
@@ -23,7 +23,7 @@ const conflictTexts = (check: RuleCheck): ConflictTexts => ({
  * Finds rules that conflict with each other or with the cluster, using the checks of Proxmox VE 9 and the errors that
  * Proxmox reports.
  */
-export function infeasibleRules(picture: ClusterPicture, { conflicts }: RuleBook): Finding[] {
+export function infeasibleRules(picture: ClusterPicture, { conflicts }: RuleAnalysis): Finding[] {
   const refusals = new Map(
     picture.rules.filter(isRefused).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
   );

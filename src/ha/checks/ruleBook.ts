@@ -8,7 +8,7 @@ import { checkMessages } from './checkMessages.ts';
 import { said } from './findingText.ts';
 
 /** A cluster's HA rules and groups, classified as active, conflicting or not understood. */
-export interface RuleBook {
+export interface RuleAnalysis {
   /** Rules and groups that HA is known to apply. */
   readonly inForce: readonly AffinityRule[];
   /** Rules that are known to conflict. */
@@ -22,7 +22,7 @@ export interface RuleBook {
 }
 
 /** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
-export function readRuleBook(picture: ClusterPicture): RuleBook {
+export function analyzeRules(picture: ClusterPicture): RuleAnalysis {
   const puzzles = [...unclearRules(picture), ...avoidingRules(picture)];
   const misread = new Set(puzzles.map(({ id }) => id));
   const sections = sectionsOf(picture);

@@ -5,22 +5,22 @@ import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
-import { type RuleBook, ruleCalled, ruleSubject } from './ruleBook.ts';
+import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
 
 /** Finds running resources on nodes that their strict rule or restricted group does not allow. */
 export function outsideStrictNodes(
   picture: ClusterPicture,
-  book: RuleBook,
+  analysis: RuleAnalysis,
   { resting }: RestingPicture,
 ): Finding[] {
   const places = placesOf(resting);
   const usable = usableNodes(picture);
-  return book.inForce.filter(isStrict).flatMap((rule) =>
+  return analysis.inForce.filter(isStrict).flatMap((rule) =>
     [...rule.resources].flatMap((sid): Finding[] => {
       const node = places.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const advice = whyStillOutside(sid, ruleCalled(rule.id, picture), allowed, usable, book, places);
+      const advice = whyStillOutside(sid, ruleCalled(rule.id, picture), allowed, usable, analysis, places);
       return [
         {
           id: `outside-strict-nodes/${rule.id}/${sid}`,
@@ -40,7 +40,7 @@ function whyStillOutside(
   rule: string,
   allowed: readonly string[],
   usable: readonly string[],
-  book: RuleBook,
+  analysis: RuleAnalysis,
   places: ReadonlyMap<string, string>,
 ): Pick<Finding, 'explanation' | 'nextStep'> {
   const nodes = saidAll(allowed);
@@ -50,7 +50,7 @@ function whyStillOutside(
       explanation: checkMessages.allowedNodesUnavailable({ rule, nodes }),
       nextStep: checkMessages.allowedNodesUnavailableStep(),
     };
-  const blocking = inTheWay(sid, open, book, places);
+  const blocking = inTheWay(sid, open, analysis, places);
   return blocking === null
     ? { explanation: checkMessages.allowsOnly({ rule, nodes }), nextStep: checkMessages.checkMigrationStep() }
     : {
@@ -60,7 +60,7 @@ function whyStillOutside(
 }
 
 /** Finds strict rules and restricted groups that allow only one node. */
-export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleBook): Finding[] {
+export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleAnalysis): Finding[] {
   const members = new Set(picture.nodes.map(({ name }) => name));
   return inForce.filter(isStrict).flatMap((rule): Finding[] => {
     const [node, ...others] = [...rule.nodes.keys()].filter((name) => members.has(name));
@@ -82,6 +82,6 @@ export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleBook)
   });
 }
 
-function isStrict(rule: RuleBook['inForce'][number]): rule is NodeAffinityRule {
+function isStrict(rule: RuleAnalysis['inForce'][number]): rule is NodeAffinityRule {
   return rule.kind === 'node' && rule.isStrict;
 }

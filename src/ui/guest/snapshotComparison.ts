@@ -14,7 +14,7 @@ export interface ComparedSide {
 }
 
 /** Metadata that Proxmox stores among the settings. It differs between any two snapshots, so the diff omits it. */
-const bookkeeping: ReadonlySet<string> = new Set([
+const snapshotMetadataKeys: ReadonlySet<string> = new Set([
   ...['digest', 'parent', 'snaptime', 'snapstate', 'vmstate', 'runningmachine', 'runningcpu', 'lock'],
 ]);
 
@@ -26,7 +26,7 @@ export function sideName({ snapshot }: Pick<ComparedSide, 'snapshot'>): string {
 /** Formats a configuration with one setting per line, in a stable order. */
 export function sideText(config: Readonly<Record<string, string>>): string {
   const lines = Object.keys(config)
-    .filter((key) => !bookkeeping.has(key))
+    .filter((key) => !snapshotMetadataKeys.has(key))
     .sort(compareNatural)
     // A description can span several lines.
     .map(

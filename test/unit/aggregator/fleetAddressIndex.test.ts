@@ -26,23 +26,23 @@ function open(count: number) {
     };
   };
   const connection = { cache: new GuestConfigCache({ get, clock, random: () => 0.5 }) };
-  const books = new FleetAddressIndex({
+  const fleetIndex = new FleetAddressIndex({
     records: (key) => (key === 'prod' ? records : null),
     guestConfigCache: () => connection.cache,
   });
   return {
     clock,
     calls,
-    books,
+    books: fleetIndex,
     records,
     connection,
-    find: (address: string) => books.search(address, ['prod']),
+    find: (address: string) => fleetIndex.search(address, ['prod']),
   };
 }
 
 describe('guest search by address', () => {
   it('reads up to 100 guests per second and finds each as soon as it is read', async () => {
-    const { clock, calls, books, find } = open(1_000);
+    const { clock, calls, books: fleetIndex, find } = open(1_000);
     assert.deepEqual(await find('10.0.'), { hits: [], total: 0, guestsAsked: 1_000, guestsRead: 0 });
     await clock.advance(1_000);
     assert.ok(calls.length > 80 && calls.length <= 104, `${calls.length} in a second`);
@@ -52,7 +52,7 @@ describe('guest search by address', () => {
     assert.deepEqual((await find('10.0.0.10')).hits.map(({ vmid }) => vmid).slice(0, 2), [100, 101]);
     assert.equal((await find('FD00:0::105')).hits[0]?.vmid, 105);
     assert.equal((await find('BC:24:11:00:00:05')).total, 10);
-    books.dispose();
+    fleetIndex.dispose();
     assert.equal(clock.pendingTimers, 0);
   });
 
@@ -72,13 +72,13 @@ describe('guest search by address', () => {
   });
 
   it('waits for all guests at the throttled rate, up to a timeout', async () => {
-    const { clock, calls, books } = open(300);
+    const { clock, calls, books: fleetIndex } = open(300);
     const waits = { short: false, long: false };
-    const book = books.open('prod');
-    void book?.caughtUp(1_000).then(() => {
+    const clusterIndex = fleetIndex.open('prod');
+    void clusterIndex?.caughtUp(1_000).then(() => {
       waits.short = true;
     });
-    void book?.caughtUp(10_000).then(() => {
+    void clusterIndex?.caughtUp(10_000).then(() => {
       waits.long = true;
     });
     await clock.advance(1_000);
@@ -86,11 +86,11 @@ describe('guest search by address', () => {
     assert.deepEqual(waits, { short: true, long: false });
     await clock.advance(2_500);
     assert.deepEqual([calls.length, waits.long], [300, true]);
-    books.dispose();
+    fleetIndex.dispose();
   });
 
   it('rebuilds the index when the cluster is removed and added again', async () => {
-    const { clock, connection, books, find } = open(10);
+    const { clock, connection, books: fleetIndex, find } = open(10);
     await find('10.0.');
     await clock.advance(1_000);
     assert.equal((await find('10.0.')).guestsRead, 10);
@@ -104,7 +104,7 @@ describe('guest search by address', () => {
     await clock.advance(1_000);
     assert.equal(requests, 10);
     assert.equal((await find('10.0.')).total, 0);
-    books.dispose();
+    fleetIndex.dispose();
     assert.equal(clock.pendingTimers, 0);
   });
 
