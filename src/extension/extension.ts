@@ -47,8 +47,8 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const quorumItem = owned.add(new QuorumItem(services.model, need));
   const pages: ConsolePages = owned.add(
     new ConsolePages(services, {
-      desk: async () => (await write.load()).desk,
-      netbox: async () => (await netbox.load()).desk,
+      poller: async () => (await write.load()).poller,
+      netbox: async () => (await netbox.load()).poller,
       plans: async (about) => (await intent.load()).documents.planSources(about),
     }),
   );

@@ -304,9 +304,9 @@ describe('intent documents in a real extension host', () => {
 
   it("create a request that its requester cannot approve, in the connection's own store", async () => {
     const views = await parts.write.load();
-    await views.desk.refresh();
-    const [request] = views.desk.picture('intent')?.requests ?? [];
-    assert.ok(request, JSON.stringify(views.desk.pictures));
+    await views.poller.refresh();
+    const [request] = views.poller.picture('intent')?.requests ?? [];
+    assert.ok(request, JSON.stringify(views.poller.pictures));
     assert.equal(request.may?.approve.allowed, false);
     await answering(
       'showErrorMessage',
@@ -317,14 +317,14 @@ describe('intent documents in a real extension host', () => {
           requestId: request.id,
         }),
     );
-    assert.equal((await views.desk.picture('intent'))?.me?.four_eyes, true);
+    assert.equal((await views.poller.picture('intent'))?.me?.four_eyes, true);
     assert.ok(existsSync(path.join(parts.globalStorageUri.fsPath, 'stores', 'intent.db')));
     const rows = views.deletions.getChildren();
     for (const row of rows) assert.ok(views.deletions.getTreeItem(row).accessibilityInformation?.label);
   });
 
   it('open only one page per request', async () => {
-    const { desk } = await parts.write.load();
+    const { poller: desk } = await parts.write.load();
     const [request] = desk.picture('intent')?.requests ?? [];
     assert.ok(request);
     const address = { connectionId: 'intent', requestId: request.id };
@@ -348,7 +348,7 @@ describe('intent documents in a real extension host', () => {
     }));
     const { plan_hash: planHash } = await intent.plan('lab', diffs);
     await intent.apply('lab', { runUuid: 'two-deletions', diffs, planHash: planHash ?? '' });
-    const { desk } = await parts.write.load();
+    const { poller: desk } = await parts.write.load();
     const requests = () =>
       (desk.picture('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
     const watched = desk.watch();

@@ -27,7 +27,7 @@ describe('NetBox in a real extension host', () => {
   let netbox: NetBoxUnderTest;
   let views: NetBoxViews;
 
-  const picture = () => views.desk.picture('kept');
+  const picture = () => views.poller.picture('kept');
   const writes = (): number =>
     netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? Number.NaN;
 
@@ -72,7 +72,7 @@ describe('NetBox in a real extension host', () => {
     await eventually(
       'the server to report its NetBox',
       () => picture(),
-      () => views.desk.pictures,
+      () => views.poller.pictures,
     );
     await vscode.commands.executeCommand('proxbox.netbox.focus');
     const difference = await eventually(

@@ -18,10 +18,10 @@ export interface PickedServer {
 
 /** Returns the only aggregator that supports changes, or prompts for one. Returns `undefined` if the user cancels. */
 export async function pickServer(
-  { desk, services }: WriteViews,
+  { poller, services }: WriteViews,
   placeHolder: string,
 ): Promise<PickedServer | undefined> {
-  const servers = desk.pictures.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
+  const servers = poller.pictures.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
     const intent = services.registry.active.get(connectionId)?.intent;
     return isOffered === true && intent !== undefined ? [{ connectionId, name: connectionName, intent }] : [];
   });

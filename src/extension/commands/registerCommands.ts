@@ -270,7 +270,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.node.returnGuests', async (argument) =>
     (await import('./operate/returnGuests.ts')).returnGuests(await write.load(), argument),
   );
-  on('proxbox.deletion.refresh', async () => (await write.load()).desk.refresh());
+  on('proxbox.deletion.refresh', async () => (await write.load()).poller.refresh());
   on('proxbox.netbox.connect', async () =>
     (await import('./inventory/connectNetBox.ts')).connectNetBox(services),
   );

@@ -34,10 +34,10 @@ export async function openConsole(
   recordId: string,
   display?: ConsoleDisplay,
 ): Promise<void> {
-  const { services, desk } = views;
+  const { services, poller } = views;
   const subject = consoleSubject(services.model, recordId);
   if (subject === null) throw new OperatorError(consoleTabMessages.targetNotFound());
-  const refusal = consoleRefusal(services.model, subject, desk.picture(subject.connectionId));
+  const refusal = consoleRefusal(services.model, subject, poller.picture(subject.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (refusal !== null && refusal.remedy === null)
     throw new OperatorError(

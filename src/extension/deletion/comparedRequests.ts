@@ -10,17 +10,17 @@ import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
 /** Shows in the diff editor how a guest has changed since its deletion was requested. */
 export class ComparedRequests {
-  readonly #desk: ChangesPoller;
+  readonly #poller: ChangesPoller;
   /** The contents of the compared documents, by URI path. */
   readonly #texts = new Map<string, string>();
 
-  constructor(desk: ChangesPoller) {
-    this.#desk = desk;
+  constructor(poller: ChangesPoller) {
+    this.#poller = poller;
   }
 
   /** Opens a diff between the guest at the time of the request and the guest now. */
   async open({ connectionId, requestId }: DeletionAddress): Promise<void> {
-    const connection = this.#desk.connection(connectionId);
+    const connection = this.#poller.connection(connectionId);
     if (connection === undefined) throw new Error(extensionMessages.requestConnectionDisabled());
     const { intent, name } = connection;
     const [request, comparison] = await Promise.all([

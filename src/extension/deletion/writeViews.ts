@@ -16,7 +16,7 @@ import { ComparedRequests } from './comparedRequests.ts';
 /** The Approvals and Activity views and the poller that supplies their data. */
 export class WriteViews implements Disposable {
   readonly services: Services;
-  readonly desk: ChangesPoller;
+  readonly poller: ChangesPoller;
   readonly comparisons: ComparedRequests;
   readonly deletions: ListView;
   readonly activity: ListView;
@@ -26,7 +26,7 @@ export class WriteViews implements Disposable {
   constructor(services: Services) {
     this.services = services;
     const { registry } = services;
-    this.desk = this.#owned.add(
+    this.poller = this.#owned.add(
       new ChangesPoller({
         clock: systemClock,
         connections: () =>
@@ -39,17 +39,17 @@ export class WriteViews implements Disposable {
           })),
       }),
     );
-    this.comparisons = new ComparedRequests(this.desk);
+    this.comparisons = new ComparedRequests(this.poller);
     const serverNowMs = (connectionId: string): number =>
       systemClock.now() - services.model.clockOffsetMs(connectionId);
     // A different key can belong to a different user with different permissions.
     this.#owned.add(
-      services.secrets.onDidChange((connectionId) => void this.desk.identityChanged(connectionId)),
+      services.secrets.onDidChange((connectionId) => void this.poller.identityChanged(connectionId)),
     );
     const watching = (): ((visible: boolean) => void) => {
       const need = this.#owned.add(
         new DataNeed(() => {
-          const handles = [registry.need(), this.desk.watch()];
+          const handles = [registry.need(), this.poller.watch()];
           return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
         }),
       );
@@ -58,7 +58,7 @@ export class WriteViews implements Disposable {
     this.deletions = this.#owned.add(
       new ListView({
         viewId: 'proxbox.deletions',
-        rows: () => deletionRows(this.desk.pictures, serverNowMs),
+        rows: () => deletionRows(this.poller.pictures, serverNowMs),
         canSelectMany: true,
         onDidChangeVisibility: watching(),
       }),
@@ -66,18 +66,18 @@ export class WriteViews implements Disposable {
     this.activity = this.#owned.add(
       new ListView({
         viewId: 'proxbox.activity',
-        rows: () => activityRows(this.desk.pictures, serverNowMs),
+        rows: () => activityRows(this.poller.pictures, serverNowMs),
         canSelectMany: false,
         onDidChangeVisibility: watching(),
       }),
     );
-    this.#owned.add(this.desk.onDidChange(() => this.#draw()));
+    this.#owned.add(this.poller.onDidChange(() => this.#draw()));
     this.#owned.add(
       services.model.onDidChange(({ connections }) => {
-        if (connections.size > 0) this.desk.connectionsChanged();
+        if (connections.size > 0) this.poller.connectionsChanged();
       }),
     );
-    void this.desk.refresh();
+    void this.poller.refresh();
   }
 
   dispose(): void {
@@ -85,7 +85,7 @@ export class WriteViews implements Disposable {
   }
 
   #draw(): void {
-    const { pictures } = this.desk;
+    const { pictures } = this.poller;
     for (const picture of pictures) this.services.model.setRights(picture.connectionId, picture);
     this.deletions.refresh();
     this.activity.refresh();

@@ -13,7 +13,7 @@ import { DriftProblems } from './driftProblems.ts';
 /** The NetBox view and its poller, which also supplies the NetBox data that other views show. */
 export class NetBoxViews implements Disposable {
   readonly services: Services;
-  readonly desk: NetBoxPoller;
+  readonly poller: NetBoxPoller;
   readonly view: ListView;
   readonly #owned = new DisposableStore();
   readonly #problems: DriftProblems;
@@ -21,7 +21,7 @@ export class NetBoxViews implements Disposable {
   constructor(services: Services) {
     this.services = services;
     const { registry, model } = services;
-    this.desk = this.#owned.add(
+    this.poller = this.#owned.add(
       new NetBoxPoller({
         clock: systemClock,
         connections: () =>
@@ -41,7 +41,7 @@ export class NetBoxViews implements Disposable {
       new ListView({
         viewId: 'proxbox.netbox',
         rows: () =>
-          netboxRows(this.desk.pictures, {
+          netboxRows(this.poller.pictures, {
             labelOf: (connectionId, subject) => this.labelOf(connectionId, subject),
             clustersOf: (connectionId) => model.clustersOf(connectionId).map(({ record }) => record.key),
           }),
@@ -49,19 +49,19 @@ export class NetBoxViews implements Disposable {
         onDidChangeVisibility: (visible) => need.set(visible),
       }),
     );
-    this.#owned.add(this.desk.onDidChange(() => this.#draw()));
+    this.#owned.add(this.poller.onDidChange(() => this.#draw()));
     // An aggregator that has just connected may have NetBox configured.
     this.#owned.add(
       model.onDidChange(({ connections }) => {
-        if (connections.size > 0) void this.desk.refresh();
+        if (connections.size > 0) void this.poller.refresh();
       }),
     );
-    void this.desk.refresh();
+    void this.poller.refresh();
   }
 
   /** Keeps the clusters and NetBox polled until the result is disposed. */
   need(): Disposable {
-    const handles = [this.services.registry.need(), this.desk.watch()];
+    const handles = [this.services.registry.need(), this.poller.watch()];
     return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
   }
 
@@ -75,7 +75,7 @@ export class NetBoxViews implements Disposable {
   }
 
   #draw(): void {
-    const { pictures } = this.desk;
+    const { pictures } = this.poller;
     noteNetBox(this.services.model, pictures);
     this.#problems.show(pictures);
     this.view.refresh();

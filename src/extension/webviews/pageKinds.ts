@@ -8,7 +8,7 @@ import type { PlanSources } from '../../ui/plans/planPage.ts';
 /** Data sources that some pages need in addition to the fleet model. Each is loaded on first use. */
 export interface PageSources {
   /** Approval requests and runs of all aggregators. */
-  desk(): Promise<ChangesPoller>;
+  poller(): Promise<ChangesPoller>;
   /** NetBox objects and differences. */
   netbox(): Promise<NetBoxPoller>;
   /** Intent documents and runs. The page's own document is loaded first, if it can be read. */
@@ -22,36 +22,36 @@ export interface PageSources {
 export const pageKinds = {
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {
     const { openHaStatusPage } = await import('../../ui/haStatus/haStatusPage.ts');
-    return (about, surroundings) => openHaStatusPage(about, surroundings, sources.desk());
+    return (about, surroundings) => openHaStatusPage(about, surroundings, sources.poller());
   },
   'proxbox.guest': async (sources: PageSources): Promise<OpenPage> => {
-    const [{ openGuestPage }, desk] = await Promise.all([
+    const [{ openGuestPage }, poller] = await Promise.all([
       import('../../ui/guest/guestPage.ts'),
-      sources.desk(),
+      sources.poller(),
     ]);
-    return (about, surroundings) => openGuestPage(about, surroundings, desk);
+    return (about, surroundings) => openGuestPage(about, surroundings, poller);
   },
   'proxbox.plan': async (sources: PageSources, about: string): Promise<OpenPage> => {
-    const [{ openPlanPage }, plans, desk] = await Promise.all([
+    const [{ openPlanPage }, plans, poller] = await Promise.all([
       import('../../ui/plans/planPage.ts'),
       sources.plans(about),
-      sources.desk(),
+      sources.poller(),
     ]);
-    return (address, surroundings) => openPlanPage(address, surroundings, plans, desk);
+    return (address, surroundings) => openPlanPage(address, surroundings, plans, poller);
   },
   'proxbox.deletion': async (sources: PageSources): Promise<OpenPage> => {
-    const [{ openDeletionPage }, desk] = await Promise.all([
+    const [{ openDeletionPage }, poller] = await Promise.all([
       import('../../ui/approvals/deletionPage.ts'),
-      sources.desk(),
+      sources.poller(),
     ]);
-    return (about, surroundings) => openDeletionPage(about, surroundings, desk);
+    return (about, surroundings) => openDeletionPage(about, surroundings, poller);
   },
   'proxbox.difference': async (sources: PageSources): Promise<OpenPage> => {
-    const [{ openNetBoxPage }, desk] = await Promise.all([
+    const [{ openNetBoxPage }, poller] = await Promise.all([
       import('../../ui/netbox/netboxPage.ts'),
       sources.netbox(),
     ]);
-    return (about, surroundings) => openNetBoxPage(about, surroundings, desk);
+    return (about, surroundings) => openNetBoxPage(about, surroundings, poller);
   },
   'proxbox.timeline': async (): Promise<OpenPage> =>
     (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,

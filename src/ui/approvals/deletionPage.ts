@@ -41,11 +41,11 @@ export function aboutDeletion({ connectionId, requestId }: DeletionAddress): str
 export function openDeletionPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: ChangesPoller,
+  poller: ChangesPoller,
 ): ConsolePage | null {
   const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
-  return new DeletionPage({ connectionId, requestId: Number(requestId) }, surroundings, desk);
+  return new DeletionPage({ connectionId, requestId: Number(requestId) }, surroundings, poller);
 }
 
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
@@ -53,7 +53,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #address: DeletionAddress;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: ChangesPoller;
+  readonly #poller: ChangesPoller;
   #watch: Disposable | null = null;
   #request: DeletionRequest | null = null;
   #failure: string | null = null;
@@ -61,14 +61,14 @@ class DeletionPage extends BasePage implements ConsolePage {
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: DeletionAddress, surroundings: PageSurroundings, desk: ChangesPoller) {
+  constructor(address: DeletionAddress, surroundings: PageSurroundings, poller: ChangesPoller) {
     super();
     this.about = aboutDeletion(address);
     this.#address = address;
     this.#surroundings = surroundings;
-    this.#desk = desk;
+    this.#poller = poller;
     this.owned.add(
-      desk.onDidChange(() => {
+      poller.onDidChange(() => {
         // A hidden page refreshes when it becomes visible again.
         if (this.#watch !== null) void this.#look();
       }),
@@ -78,7 +78,7 @@ class DeletionPage extends BasePage implements ConsolePage {
 
   build(nowMs: number): PageContent {
     const { connectionId, requestId } = this.#address;
-    const picture = this.#desk.picture(connectionId);
+    const picture = this.#poller.picture(connectionId);
     const { model } = this.#surroundings;
     return deletionContent({
       requestId,
@@ -124,7 +124,7 @@ class DeletionPage extends BasePage implements ConsolePage {
 
   setVisible(isVisible: boolean): void {
     this.#watch?.dispose();
-    this.#watch = isVisible ? this.#desk.watch() : null;
+    this.#watch = isVisible ? this.#poller.watch() : null;
     if (isVisible) void this.#look();
   }
 
@@ -136,10 +136,10 @@ class DeletionPage extends BasePage implements ConsolePage {
   /** Gets the request from the poller, or from the server if it is too old to be in the poller's list. */
   async #look(): Promise<void> {
     const { connectionId, requestId } = this.#address;
-    const connection = this.#desk.connection(connectionId);
+    const connection = this.#poller.connection(connectionId);
     try {
       const request =
-        this.#desk.request(connectionId, requestId) ?? (await connection?.intent.deletionRequest(requestId));
+        this.#poller.request(connectionId, requestId) ?? (await connection?.intent.deletionRequest(requestId));
       this.#failure = null;
       if (request !== undefined) this.#take(request);
     } catch (error) {
@@ -161,7 +161,7 @@ class DeletionPage extends BasePage implements ConsolePage {
 
   async #compare(version: string): Promise<void> {
     const { connectionId, requestId } = this.#address;
-    const connection = this.#desk.connection(connectionId);
+    const connection = this.#poller.connection(connectionId);
     if (connection === undefined) return;
     const reading = await connection.intent.compareDeletion(requestId).then(
       (comparison): ComparisonReading => ({ kind: 'read', comparison }),

@@ -4,13 +4,13 @@ import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
+import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
 import { intentSentence } from './intentErrors.ts';
 
 /** Polls each server for the user's identity, approval requests, runs and audit entries. */
 
 /** A connection to a server that may support changes. */
-export interface DeskConnection extends DeskServer {
+export interface ChangesConnection extends PolledServer {
   readonly intent: IntentClient;
   readonly nameCluster: DeskPicture['nameCluster'];
 }
@@ -46,7 +46,7 @@ const openStates = ['pending', 'approved', 'executing'];
 const closedStates = ['rejected', 'succeeded', 'failed'];
 
 /** Polls the user's identity, the approval requests and the runs of every reachable server that allows changes. */
-export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
+export class ChangesPoller extends ServerPoller<ChangesConnection, DeskPicture> {
   request(connectionId: string, requestId: number): DeletionRequest | undefined {
     return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
@@ -71,7 +71,7 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
     );
   }
 
-  protected override async read({ id, name, intent, nameCluster }: DeskConnection): Promise<void> {
+  protected override async read({ id, name, intent, nameCluster }: ChangesConnection): Promise<void> {
     const before = this.known.get(id);
     const start = { connectionId: id, connectionName: name, nameCluster };
     try {

@@ -33,15 +33,15 @@ const factsMs = 5 * 60_000;
 export function openGuestPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
+  poller: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
 ): ConsolePage | null {
-  return about.startsWith('guest:') ? new GuestPage(about, surroundings, desk) : null;
+  return about.startsWith('guest:') ? new GuestPage(about, surroundings, poller) : null;
 }
 
 class GuestPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: Pick<ChangesPoller, 'picture'>;
+  readonly #poller: Pick<ChangesPoller, 'picture'>;
   readonly #view: GuestView;
   readonly #readings = new GuestReadings();
   readonly #detail: PagePoller<GuestReading>;
@@ -57,7 +57,7 @@ class GuestPage extends BasePage implements ConsolePage {
   constructor(
     guestId: string,
     surroundings: PageSurroundings,
-    desk: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
+    poller: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
   ) {
     super();
     this.about = guestId;
@@ -74,9 +74,9 @@ class GuestPage extends BasePage implements ConsolePage {
     this.#detail = reading(detailMs, () => this.#readDetail());
     this.#facts = reading(factsMs, () => this.#request(routes.guestFacts));
     this.#backups = reading(factsMs, () => this.#request(routes.guestBackups));
-    this.#desk = desk;
+    this.#poller = poller;
     this.owned.add(
-      desk.onDidChange(() => {
+      poller.onDidChange(() => {
         this.changed.fire();
         this.#noteRun();
       }),
@@ -197,7 +197,7 @@ class GuestPage extends BasePage implements ConsolePage {
     return {
       guest,
       place: { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) },
-      picture: this.#desk.picture(entry.connection.id),
+      picture: this.#poller.picture(entry.connection.id),
     };
   }
 
@@ -205,7 +205,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { model } = this.#surroundings;
     const subject = consoleSubject(model, this.about);
     if (subject === null) return null;
-    return consoleRefusal(model, subject, this.#desk.picture(subject.connectionId))?.sentence ?? null;
+    return consoleRefusal(model, subject, this.#poller.picture(subject.connectionId))?.sentence ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -18,15 +18,15 @@ import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 
 /** Provides the permissions that determine whether the user may change HA. */
-type HaDesk = Pick<ChangesPoller, 'picture' | 'onDidChange'>;
+type PermissionSource = Pick<ChangesPoller, 'picture' | 'onDidChange'>;
 
 /** Opens the HA status page for one cluster or for {@link everyCluster}. */
 export function openHaStatusPage(
   about: string,
   { model }: PageSurroundings,
-  desk: Promise<HaDesk> | null = null,
+  permissions: Promise<PermissionSource> | null = null,
 ): ConsolePage {
-  return new HaStatusPage(model, about === '' ? everyCluster : about, desk);
+  return new HaStatusPage(model, about === '' ? everyCluster : about, permissions);
 }
 
 /** The HA status page. Only one instance is open at a time, and the user switches clusters within it. */
@@ -36,19 +36,19 @@ class HaStatusPage extends BasePage implements ConsolePage {
   readonly #findings: FindingsTable;
   #selected: string;
   #isVisible = true;
-  #desk: HaDesk | null = null;
+  #permissions: PermissionSource | null = null;
 
   /** @param permissions only the buttons need these, so the page renders without waiting for them. */
-  constructor(model: FleetModel, selected: string, desk: Promise<HaDesk> | null) {
+  constructor(model: FleetModel, selected: string, permissions: Promise<PermissionSource> | null) {
     super();
     this.#model = model;
     this.#selected = selected;
     this.#records = haRecordTableIds.map((table) => new HaRecordTable(model, table));
     this.#findings = new FindingsTable(model);
-    void desk?.then(
+    void permissions?.then(
       (reported) => {
         if (this.owned.isDisposed) return;
-        this.#desk = reported;
+        this.#permissions = reported;
         this.owned.add(reported.onDidChange(() => this.changed.fire()));
         this.changed.fire();
       },
@@ -110,8 +110,8 @@ class HaStatusPage extends BasePage implements ConsolePage {
   /** Adds the arm and disarm buttons to the HA stack card of a single-cluster page. */
   #withButtons(group: CardGroup, isOnly: boolean): CardGroup {
     const entry = this.#model.clusterEntry(group.clusterId);
-    if (!isOnly || entry === undefined || this.#desk === null) return group;
-    const buttons = haStackButtons(entry, this.#desk.picture(entry.connection.id));
+    if (!isOnly || entry === undefined || this.#permissions === null) return group;
+    const buttons = haStackButtons(entry, this.#permissions.picture(entry.connection.id));
     return {
       ...group,
       cards: group.cards.map((card) => (card.id === 'stack' ? { ...card, buttons } : card)),

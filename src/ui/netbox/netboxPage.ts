@@ -28,29 +28,29 @@ const shownWords = 12;
 export function openNetBoxPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: NetBoxPoller,
+  poller: NetBoxPoller,
 ): ConsolePage | null {
-  return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, surroundings, desk) : null;
+  return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, surroundings, poller) : null;
 }
 
 class NetBoxPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: NetBoxPoller;
+  readonly #poller: NetBoxPoller;
   #watch: Disposable | null = null;
   /** The subjects selected for a partial update. */
   #chosen: readonly string[] = [];
 
-  constructor(about: string, surroundings: PageSurroundings, desk: NetBoxPoller) {
+  constructor(about: string, surroundings: PageSurroundings, poller: NetBoxPoller) {
     super();
     this.about = about;
     this.#surroundings = surroundings;
-    this.#desk = desk;
-    this.owned.add(desk.onDidChange(() => this.changed.fire()));
+    this.#poller = poller;
+    this.owned.add(poller.onDidChange(() => this.changed.fire()));
   }
 
   build(): PageContent {
-    const picture = this.#desk.picture(this.about);
+    const picture = this.#poller.picture(this.about);
     if (picture === undefined) return nothingKept;
     const { difference, connectionName, state } = picture;
     const clusters =
@@ -128,7 +128,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
 
   setVisible(isVisible: boolean): void {
     this.#watch?.dispose();
-    this.#watch = isVisible ? this.#desk.watch() : null;
+    this.#watch = isVisible ? this.#poller.watch() : null;
   }
 
   override dispose(): void {
@@ -137,7 +137,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   #isKnown(url: string): boolean {
-    const { changes = [], questions = [], gone = [] } = this.#desk.picture(this.about)?.difference ?? {};
+    const { changes = [], questions = [], gone = [] } = this.#poller.picture(this.about)?.difference ?? {};
     return /^https?:/i.test(url) && [...changes, ...questions, ...gone].some((object) => object.url === url);
   }
 

@@ -3,13 +3,13 @@ import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
-import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
+import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Polls each server for its NetBox sync state, objects and differences. */
 
 /** A connection to a server that may sync to NetBox. */
-export interface NetBoxConnection extends DeskServer {
+export interface NetBoxConnection extends PolledServer {
   readonly netbox: NetBoxClient;
 }
 

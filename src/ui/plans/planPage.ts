@@ -56,17 +56,17 @@ export function openPlanPage(
   about: string,
   surroundings: PageSurroundings,
   sources: PlanSources,
-  desk: RequestSource,
+  poller: RequestSource,
 ): ConsolePage | null {
   const [, connectionId, runUuid] = /^run:([a-z0-9-]+)\/(.+)$/s.exec(about) ?? [];
   if (connectionId !== undefined && runUuid !== undefined) {
     const run = runAlone({ connectionId, runUuid }, surroundings, sources);
-    return new PlanPage(about, surroundings, run, desk);
+    return new PlanPage(about, surroundings, run, poller);
   }
   const document = sources.document(about);
   return document === null
     ? null
-    : new PlanPage(about, surroundings, planOf(about, surroundings, document), desk);
+    : new PlanPage(about, surroundings, planOf(about, surroundings, document), poller);
 }
 
 /** The data source of a page: a document's plan, or a run without a document. */
@@ -86,7 +86,7 @@ class PlanPage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
   readonly #subject: Subject;
-  readonly #desk: RequestSource;
+  readonly #poller: RequestSource;
   readonly #owned = new DisposableStore();
   readonly #changed = this.#owned.add(new Emitter<void>());
   readonly onDidChange = this.#changed.event;
@@ -94,12 +94,12 @@ class PlanPage implements ConsolePage {
   readonly #need: DataNeed;
   #isVisible = false;
 
-  constructor(about: string, surroundings: PageSurroundings, subject: Subject, desk: RequestSource) {
+  constructor(about: string, surroundings: PageSurroundings, subject: Subject, poller: RequestSource) {
     this.about = about;
     this.#surroundings = surroundings;
     this.#subject = subject;
-    this.#desk = desk;
-    this.#need = this.#owned.add(new DataNeed(() => desk.watch()));
+    this.#poller = poller;
+    this.#need = this.#owned.add(new DataNeed(() => poller.watch()));
     this.#owned.add(
       subject.onDidChange(() => {
         this.#attend();
@@ -107,7 +107,7 @@ class PlanPage implements ConsolePage {
       }),
     );
     this.#owned.add(
-      desk.onDidChange(() => {
+      poller.onDidChange(() => {
         if (this.#hasRequests()) this.#changed.fire();
       }),
     );
@@ -132,7 +132,7 @@ class PlanPage implements ConsolePage {
 
   #requests(): KnownRequests | null {
     const { connectionId } = this.#subject.place();
-    return connectionId === undefined ? null : (this.#desk.picture(connectionId) ?? null);
+    return connectionId === undefined ? null : (this.#poller.picture(connectionId) ?? null);
   }
 
   async handle(input: PageInput): Promise<void> {

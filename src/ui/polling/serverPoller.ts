@@ -5,21 +5,21 @@ import { Poller } from '../../base/poller.ts';
 import { pollingMessages } from './pollingMessages.ts';
 
 /** A connection to a server that can be polled. */
-export interface DeskServer {
+export interface PolledServer {
   readonly id: string;
   readonly name: string;
   /** Whether the server is reachable. Unreachable servers are not polled. */
   readonly isLive: boolean;
 }
 
-export interface DeskOptions<Server extends DeskServer> {
+export interface ServerPollerOptions<Server extends PolledServer> {
   readonly connections: () => readonly Server[];
   readonly clock: Clock;
 }
 
 /** Polls the same data from every server. The last result is kept, with the reason why it is stale. */
 export abstract class ServerPoller<
-  Server extends DeskServer,
+  Server extends PolledServer,
   Picture extends { readonly failure: string | null },
 > implements Disposable
 {
@@ -27,14 +27,14 @@ export abstract class ServerPoller<
   /** The last snapshot of each server, by connection id. */
   protected readonly known = new Map<string, Picture>();
   protected readonly reading: Poller;
-  readonly #connections: DeskOptions<Server>['connections'];
+  readonly #connections: ServerPollerOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
   #polledIds: ReadonlySet<string> = new Set();
   #watchers = 0;
   readonly #changed = new Emitter<void>();
   readonly onDidChange: Event<void> = this.#changed.event;
 
-  constructor({ connections, clock }: DeskOptions<Server>) {
+  constructor({ connections, clock }: ServerPollerOptions<Server>) {
     this.clock = clock;
     this.#connections = connections;
     this.reading = new Poller(clock, async () => {

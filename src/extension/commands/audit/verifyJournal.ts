@@ -6,8 +6,8 @@ import { OperatorError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Verifies the hash chain of each server's audit journal and shows the results. */
-export async function verifyJournal({ desk, services }: WriteViews): Promise<void> {
-  const offered = desk.pictures.filter(({ isOffered }) => isOffered === true);
+export async function verifyJournal({ poller, services }: WriteViews): Promise<void> {
+  const offered = poller.pictures.filter(({ isOffered }) => isOffered === true);
   if (offered.length === 0) throw new OperatorError(editorCommandMessages.noJournalServer());
   for (const { connectionId, connectionName } of offered) {
     const intent = services.registry.active.get(connectionId)?.intent;

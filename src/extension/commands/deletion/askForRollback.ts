@@ -57,7 +57,7 @@ export async function requestRollback(views: WriteViews, pages: ConsolePages, gu
       ...(reason.trim() === '' ? {} : { reason: reason.trim() }),
     });
     // VS Code sets a webview's accessible name only once, so load the request before opening its page.
-    await views.desk.refresh();
+    await views.poller.refresh();
     void showInfo(approvalCommandMessages.rollbackRequested({ guest: guestLabel(request) }));
     await pages.open('proxbox.deletion', aboutDeletion({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {

@@ -78,7 +78,7 @@ export async function send(
   try {
     await callRequestServer(views, address, decide);
   } finally {
-    await views.desk.refresh();
+    await views.poller.refresh();
   }
 }
 
@@ -90,7 +90,7 @@ export async function chooseAddress(
 ): Promise<DeletionAddress | undefined> {
   const given = addressOf(argument);
   if (given !== null) return given;
-  const items = views.desk.pictures.flatMap(({ connectionId, connectionName, requests }) =>
+  const items = views.poller.pictures.flatMap(({ connectionId, connectionName, requests }) =>
     requests
       .filter((request) => verb === null || allowanceOf(request, verb)?.allowed === true)
       .map((request) => ({

@@ -61,18 +61,18 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
     who: guestLabel(request),
     ended: seen.ended,
     task: () => {
-      const now = views.desk.request(address.connectionId, address.requestId);
+      const now = views.poller.request(address.connectionId, address.requestId);
       return now === undefined ? null : taskOfRequest(address.connectionId, now);
     },
     progress: {
-      tell: () => ({ words: views.desk.picture(address.connectionId)?.failure ?? '', share: 0 }),
-      onDidChange: views.desk.onDidChange,
+      tell: () => ({ words: views.poller.picture(address.connectionId)?.failure ?? '', share: 0 }),
+      onDidChange: views.poller.onDidChange,
     },
   });
   seen.dispose();
   // The result is still unknown. The view and the page continue to show the request.
   if (watched === 'stopped') return;
-  const last = views.desk.request(address.connectionId, address.requestId);
+  const last = views.poller.request(address.connectionId, address.requestId);
   const isOn = views.services.registry.active.has(address.connectionId);
   if (isOn && last?.state === 'approved') {
     const why = last.error ?? last.history.at(-1)?.note ?? wordsOf(request).notExecuted();
@@ -105,7 +105,7 @@ function watchEnd(
   const ended = new Promise<void>((resolve) => {
     const look = (): void => {
       const isOn = views.services.registry.active.has(connectionId);
-      const { state, executed_at: orderedS } = views.desk.request(connectionId, requestId) ?? {};
+      const { state, executed_at: orderedS } = views.poller.request(connectionId, requestId) ?? {};
       hasBegun ||= state === 'executing';
       // After a restart, the aggregator resumes an execution that was requested earlier.
       const isOrdered = state === 'approved' && (!hasBegun || orderedS !== null);
@@ -113,8 +113,8 @@ function watchEnd(
       owned.dispose();
       resolve();
     };
-    owned.add(views.desk.watch());
-    owned.add(views.desk.onDidChange(look));
+    owned.add(views.poller.watch());
+    owned.add(views.poller.onDidChange(look));
     look();
   });
   return { ended, dispose: () => owned.dispose() };

@@ -39,7 +39,7 @@ export async function changeRules(views: WriteViews): Promise<void> {
   const change = row === undefined ? undefined : await changeOf(row.rule, settings, server.name);
   if (change === undefined) return;
   await callServer(server, (intent) => intent.changeSettings(change.patch));
-  await views.desk.refresh();
+  await views.poller.refresh();
   void showInfo(`${name}: ${change.reported}`);
 }
 

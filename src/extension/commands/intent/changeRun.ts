@@ -13,7 +13,7 @@ const runRow = z.object({
 
 /** Pauses or resumes a run, or cancels the steps that have not started yet. */
 export async function changeRun(
-  { services, desk }: WriteViews,
+  { services, poller }: WriteViews,
   change: 'pause' | 'resume' | 'cancel',
   argument: unknown,
 ): Promise<void> {
@@ -27,5 +27,5 @@ export async function changeRun(
   } catch (error) {
     throw new OperatorError(intentSentence(error, active.setting.name));
   }
-  await desk.refresh();
+  await poller.refresh();
 }

@@ -18,8 +18,8 @@ export async function openRun(intent: IntentFeature, write: WriteFeature, argume
 
 /** Prompts for one of the runs in the Activity view. */
 async function pickRun(write: WriteFeature): Promise<unknown> {
-  const { activity, desk } = await write.load();
-  await desk.refresh();
+  const { activity, poller } = await write.load();
+  await poller.refresh();
   const items = activity
     .getChildren()
     .filter(({ contextValue }) => /^run\b/.test(contextValue))

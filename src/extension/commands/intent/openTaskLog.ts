@@ -20,8 +20,8 @@ export async function openTaskLog(write: WriteFeature, argument: unknown): Promi
 }
 
 async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
-  const { desk } = await write.load();
-  const items = desk.pictures.flatMap((picture) =>
+  const { poller } = await write.load();
+  const items = poller.pictures.flatMap((picture) =>
     knownTasks(picture).map(({ label, address }) => ({
       label,
       description: picture.connectionName,

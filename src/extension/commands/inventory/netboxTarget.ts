@@ -28,11 +28,11 @@ export async function chooseDifference(
 ): Promise<ChosenDifference | undefined> {
   const target = await chooseTarget(views, argument, all);
   if (target === undefined) return undefined;
-  const { desk } = views;
+  const { poller } = views;
   const { connectionId, subjects } = target;
-  if (desk.picture(connectionId)?.difference === null)
-    await withNotice(netboxCommandMessages.comparing(), () => desk.compare(connectionId));
-  const picture = desk.picture(connectionId);
+  if (poller.picture(connectionId)?.difference === null)
+    await withNotice(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
+  const picture = poller.picture(connectionId);
   if (picture === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
   const { difference, failure } = picture;
   if (difference === null)
@@ -64,12 +64,12 @@ function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
   };
 }
 
-async function pickServer({ desk }: NetBoxViews): Promise<NetBoxTarget | undefined> {
-  await desk.refresh();
-  const [only, ...others] = desk.pictures;
+async function pickServer({ poller }: NetBoxViews): Promise<NetBoxTarget | undefined> {
+  await poller.refresh();
+  const [only, ...others] = poller.pictures;
   if (only === undefined) throw new OperatorError(netboxCommandMessages.notConfigured());
   if (others.length === 0) return { connectionId: only.connectionId, subjects: [] };
-  const items = desk.pictures.map((picture) => ({
+  const items = poller.pictures.map((picture) => ({
     label: hostOf(picture),
     description: picture.connectionName,
     target: { connectionId: picture.connectionId, subjects: [] },

@@ -20,12 +20,12 @@ const namedObjects = 30;
 export async function compareNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const target = await chooseTarget(views, argument);
   if (target === undefined) return;
-  const { desk } = views;
+  const { poller } = views;
   await withNotice(netboxCommandMessages.comparing(), async () => {
-    await desk.compare(target.connectionId);
-    await desk.refreshObjects();
+    await poller.compare(target.connectionId);
+    await poller.refreshObjects();
   });
-  const failure = desk.picture(target.connectionId)?.failure ?? null;
+  const failure = poller.picture(target.connectionId)?.failure ?? null;
   if (failure !== null) throw new OperatorError(failure);
 }
 
@@ -134,7 +134,7 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
 
 async function send(views: NetBoxViews, picture: NetBoxPicture, request: NetBoxUpdate): Promise<void> {
   try {
-    await views.desk.update(picture.connectionId, request);
+    await views.poller.update(picture.connectionId, request);
   } catch (error) {
     throw new OperatorError(intentSentence(error, picture.connectionName));
   }

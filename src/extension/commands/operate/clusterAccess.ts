@@ -50,7 +50,7 @@ export interface ClusterAccess {
  * @param title the operation's title, such as "Shut Down".
  */
 export async function accessCluster(
-  { services, desk }: WriteViews,
+  { services, poller }: WriteViews,
   clusterId: string,
   title: string,
   permission: Permission,
@@ -59,10 +59,10 @@ export async function accessCluster(
   if (entry === undefined) return null;
   const { connection, record } = entry;
   const whyNot = (): OperateRefusal | null =>
-    operateRefusal(desk.picture(connection.id), record.key, permission) ??
+    operateRefusal(poller.picture(connection.id), record.key, permission) ??
     (permission === 'manage_ha' ? haRefusal(record) : null);
   // Another user may have turned on writes since the last poll.
-  if (whyNot() !== null) await desk.refresh();
+  if (whyNot() !== null) await poller.refresh();
   const refusal = whyNot();
   if (refusal !== null) {
     const choice = await showWarning(
@@ -71,7 +71,7 @@ export async function accessCluster(
     );
     if (choice === undefined) return null;
     await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', clusterId);
-    await desk.refresh();
+    await poller.refresh();
     if (whyNot() !== null) return null;
   }
   const active = services.registry.active.get(connection.id);

@@ -55,7 +55,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
     clockOffsetMs: views.services.model.clockOffsetMs(connection.id),
     first,
   });
-  void views.desk.refresh();
+  void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
   try {
     const watched = await watchInNotice(`${doing} ${whom}`, {
@@ -68,7 +68,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
         ...(operation.isCancellable ? { cancel: () => void follower.cancelRest() } : {}),
       },
     });
-    void views.desk.refresh();
+    void views.poller.refresh();
     const { run } = follower;
     if (watched !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();

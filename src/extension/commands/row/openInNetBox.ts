@@ -12,7 +12,7 @@ export async function openInNetBox(views: NetBoxViews, argument: unknown): Promi
   const guest = model.guestOf(recordId);
   const clusterId = model.clusterIdOf(recordId);
   const id = guest === undefined || clusterId === undefined ? recordId : model.guestId(clusterId, guest.vmid);
-  if ((model.netbox(id)?.object ?? null) === null) await views.desk.refreshObjects();
+  if ((model.netbox(id)?.object ?? null) === null) await views.poller.refreshObjects();
   const object = model.netbox(id)?.object ?? null;
   if (object === null) throw new OperatorError(editorCommandMessages.notInNetBox());
   await vscode.env.openExternal(vscode.Uri.parse(object.url, true));

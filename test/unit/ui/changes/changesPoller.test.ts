@@ -37,23 +37,23 @@ class FakeServer {
 describe('ChangesPoller', () => {
   let clock: FakeClock;
   let server: FakeServer;
-  let desk: ChangesPoller;
+  let poller: ChangesPoller;
 
   beforeEach(() => {
     clock = new FakeClock();
     server = new FakeServer();
-    desk = new ChangesPoller({ clock, connections: () => [server.connection] });
+    poller = new ChangesPoller({ clock, connections: () => [server.connection] });
   });
-  afterEach(() => desk.dispose());
+  afterEach(() => poller.dispose());
 
   it('polls slowly in the background, faster while watched, and fastest while a request executes', async () => {
-    await desk.refresh();
+    await poller.refresh();
     assert.equal(server.requestCount, 1);
     await clock.advance(29_000);
     assert.equal(server.requestCount, 1);
     await clock.advance(1_000);
     assert.equal(server.requestCount, 2);
-    const watch = desk.watch();
+    const watch = poller.watch();
     await settle();
     assert.equal(server.requestCount, 3);
     await clock.advance(5_000);
@@ -67,32 +67,32 @@ describe('ChangesPoller', () => {
 
   it('skips an unreachable server and keeps its last data', async () => {
     server.requests = [requestWith()];
-    await desk.refresh();
+    await poller.refresh();
     server.isLive = false;
-    await desk.refresh();
+    await poller.refresh();
     assert.equal(server.requestCount, 1);
-    assert.equal(desk.request('api', 42)?.vmid, 105);
-    assert.equal(desk.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    assert.equal(poller.request('api', 42)?.vmid, 105);
+    assert.equal(poller.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
   });
 
   it('polls a server as soon as it becomes reachable', async () => {
     server.isLive = false;
-    await desk.refresh();
+    await poller.refresh();
     server.isLive = true;
-    desk.connectionsChanged();
+    poller.connectionsChanged();
     await settle();
-    assert.equal(desk.picture('api')?.isOffered, true);
-    desk.connectionsChanged();
+    assert.equal(poller.picture('api')?.isOffered, true);
+    poller.connectionsChanged();
     await settle();
     assert.equal(server.requestCount, 1);
   });
 
   it('keeps the last snapshot along with the error when a poll fails', async () => {
     server.requests = [requestWith()];
-    await desk.refresh();
+    await poller.refresh();
     server.me = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer in time')));
-    await desk.refresh();
-    const picture = desk.picture('api');
+    await poller.refresh();
+    const picture = poller.picture('api');
     assert.equal(picture?.requests.length, 1);
     assert.match(picture?.failure ?? '', /^prod-api/);
     assert.equal(picture?.isOffered, true);
@@ -100,25 +100,25 @@ describe('ChangesPoller', () => {
 
   it('distinguishes a read-only server from a failing one', async () => {
     server.me = () => Promise.reject(new RefusedByServer(404, null, 'Not Found'));
-    await desk.refresh();
-    assert.deepEqual([desk.picture('api')?.isOffered, desk.picture('api')?.failure], [false, null]);
+    await poller.refresh();
+    assert.deepEqual([poller.picture('api')?.isOffered, poller.picture('api')?.failure], [false, null]);
     server.me = () => Promise.resolve(meWith({ intent_available: false }));
-    await desk.refresh();
-    assert.equal(desk.picture('api')?.isOffered, false);
+    await poller.refresh();
+    assert.equal(poller.picture('api')?.isOffered, false);
   });
 
   it('polls once more when a refresh is requested during a poll', async () => {
     const answers: ((me: Me) => void)[] = [];
     server.me = () => new Promise((resolve) => answers.push(resolve));
-    const before = desk.refresh();
-    const after = [desk.refresh(), desk.refresh()];
+    const before = poller.refresh();
+    const after = [poller.refresh(), poller.refresh()];
     answers[0]?.(meWith({ actor: 'before' }));
     await before;
-    assert.equal(desk.picture('api')?.me?.actor, 'before');
+    assert.equal(poller.picture('api')?.me?.actor, 'before');
     await settle();
     answers[1]?.(meWith({ actor: 'after' }));
     await Promise.all(after);
-    assert.equal(desk.picture('api')?.me?.actor, 'after');
+    assert.equal(poller.picture('api')?.me?.actor, 'after');
     assert.equal(server.requestCount, 2);
   });
 
@@ -128,21 +128,21 @@ describe('ChangesPoller', () => {
       new Promise((resolve) => {
         answer = resolve;
       });
-    const reading = desk.refresh();
-    const changed = desk.identityChanged('api');
+    const reading = poller.refresh();
+    const changed = poller.identityChanged('api');
     server.me = () => Promise.reject(new RefusedByServer(401, null, 'This key is revoked.'));
     answer(meWith({ actor: 'mira' }));
     await Promise.all([reading, changed]);
-    const picture = desk.picture('api');
+    const picture = poller.picture('api');
     assert.equal(picture?.me, null);
     assert.match(picture?.failure ?? '', /revoked/);
   });
 
   it('discards the requests of the previous identity', async () => {
     server.requests = [requestWith()];
-    await desk.refresh();
+    await poller.refresh();
     server.requests = [];
-    await desk.identityChanged('api');
-    assert.equal(desk.picture('api')?.requests.length, 0);
+    await poller.identityChanged('api');
+    assert.equal(poller.picture('api')?.requests.length, 0);
   });
 });

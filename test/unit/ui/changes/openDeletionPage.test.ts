@@ -18,7 +18,7 @@ describe('an open approval request page', () => {
   const address = { connectionId: 'api', requestId: 42 };
   let clock: FakeClock;
   let model: FleetModel;
-  let desk: ChangesPoller;
+  let poller: ChangesPoller;
   let page: ConsolePage;
   let listed: DeletionRequest[];
   let compared: number;
@@ -44,7 +44,7 @@ describe('an open approval request page', () => {
         return Promise.resolve(deletionComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
       },
     } as unknown as IntentClient;
-    desk = new ChangesPoller({
+    poller = new ChangesPoller({
       clock,
       connections: () => [{ nameCluster: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
     });
@@ -56,7 +56,7 @@ describe('an open approval request page', () => {
         run: async (command, argument) => void ran.push([command, argument]),
         copy: async () => undefined,
       },
-      desk,
+      poller,
     );
     assert.ok(opened);
     page = opened;
@@ -65,7 +65,7 @@ describe('an open approval request page', () => {
   });
   afterEach(() => {
     page.dispose();
-    desk.dispose();
+    poller.dispose();
     model.dispose();
   });
 
@@ -74,7 +74,7 @@ describe('an open approval request page', () => {
   it('fetches a request that is not in the polled list, then follows the list', async () => {
     assert.match(text(), messagePattern(requestStateMessages.rejected, { reason: 'still billed' }));
     listed = [requestWith()];
-    await desk.refresh();
+    await poller.refresh();
     await settle();
     assert.match(text(), messagePattern(requestStateMessages.needsYourApproval));
   });
@@ -85,7 +85,7 @@ describe('an open approval request page', () => {
     await settle();
     assert.equal(compared, 1);
     listed = [requestWith()];
-    await desk.refresh();
+    await poller.refresh();
     await settle();
     assert.equal(compared, 2);
     await clock.advance(20_000);
@@ -94,7 +94,7 @@ describe('an open approval request page', () => {
     page.setVisible?.(false);
     const before = compared;
     await clock.advance(20_000);
-    await desk.refresh();
+    await poller.refresh();
     await settle();
     assert.equal(compared, before);
   });

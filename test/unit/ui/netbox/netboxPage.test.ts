@@ -49,7 +49,7 @@ describe('the NetBox page', () => {
 
   it('disables the update if there are no differences', async () => {
     difference = reportOf();
-    await bench.desk.compare('api');
+    await bench.poller.compare('api');
     assert.equal(content().buttons[0]?.off, netboxViewMessages.noDifferences());
     assert.ok(pageText(content()).includes(`prod: ${netboxViewMessages.inSync()}`));
   });

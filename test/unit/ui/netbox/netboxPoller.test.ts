@@ -38,23 +38,23 @@ class FakeServer {
 describe('NetBoxPoller', () => {
   let clock: FakeClock;
   let server: FakeServer;
-  let desk: NetBoxPoller;
+  let poller: NetBoxPoller;
 
   beforeEach(() => {
     clock = new FakeClock();
     server = new FakeServer();
-    desk = new NetBoxPoller({ clock, connections: () => [server.connection] });
+    poller = new NetBoxPoller({ clock, connections: () => [server.connection] });
   });
-  afterEach(() => desk.dispose());
+  afterEach(() => poller.dispose());
 
   it('compares only while watched, and at most every ten minutes', async () => {
-    await desk.refresh();
+    await poller.refresh();
     await clock.advance(600_000);
     assert.equal(server.times('difference'), 0);
-    const watch = desk.watch();
+    const watch = poller.watch();
     await settle();
     assert.equal(server.times('difference'), 1);
-    assert.equal(desk.picture('api')?.difference?.unchanged, 10);
+    assert.equal(poller.picture('api')?.difference?.unchanged, 10);
     await clock.advance(590_000);
     assert.equal(server.times('difference'), 1);
     await clock.advance(20_000);
@@ -63,24 +63,24 @@ describe('NetBoxPoller', () => {
   });
 
   it('polls every second during an update, and compares again afterward', async () => {
-    const watch = desk.watch();
+    const watch = poller.watch();
     await settle();
-    await desk.update('api', {});
-    assert.equal(desk.picture('api')?.state.running?.step, 'clusters');
+    await poller.update('api', {});
+    assert.equal(poller.picture('api')?.state.running?.step, 'clusters');
     server.state = stateOf({ lastUpdate: reportOf({ run: 'ffff0000', dryRun: false }) });
     await clock.advance(1_000);
-    assert.equal(desk.picture('api')?.state.running, null);
+    assert.equal(poller.picture('api')?.state.running, null);
     assert.equal(server.times('difference'), 2);
     watch.dispose();
   });
 
   it('reloads the objects after ten minutes and on request', async () => {
-    await desk.refresh();
+    await poller.refresh();
     await clock.advance(590_000);
     assert.equal(server.times('objects'), 1);
     await clock.advance(310_000);
     assert.equal(server.times('objects'), 2);
-    await desk.refreshObjects();
+    await poller.refreshObjects();
     assert.equal(server.times('objects'), 3);
   });
 
@@ -90,43 +90,43 @@ describe('NetBoxPoller', () => {
   ];
   for (const [when, state] of news)
     it(`discards the comparison and reloads the objects when ${when}`, async () => {
-      await desk.refresh();
-      await desk.compare('api');
+      await poller.refresh();
+      await poller.compare('api');
       server.state = state;
-      await desk.refresh();
-      assert.deepEqual([desk.picture('api')?.difference, server.times('objects')], [null, 2]);
+      await poller.refresh();
+      assert.deepEqual([poller.picture('api')?.difference, server.times('objects')], [null, 2]);
     });
 
   it('keeps the error of a failed comparison, and retries after a minute', async () => {
     server.comparisonFailure = new ClientError(fleetError('timeout', 'no answer in time'));
-    const watch = desk.watch();
+    const watch = poller.watch();
     await clock.advance(50_000);
-    assert.match(desk.picture('api')?.failure ?? '', /prod-api/);
+    assert.match(poller.picture('api')?.failure ?? '', /prod-api/);
     assert.equal(server.times('difference'), 1);
     server.comparisonFailure = null;
     await clock.advance(20_000);
-    assert.deepEqual([desk.picture('api')?.failure, desk.picture('api')?.difference?.unchanged], [null, 10]);
+    assert.deepEqual([poller.picture('api')?.failure, poller.picture('api')?.difference?.unchanged], [null, 10]);
     watch.dispose();
   });
 
   it('marks an unreachable server as stale, and drops one without a NetBox', async () => {
-    await desk.refresh();
+    await poller.refresh();
     server.isLive = false;
-    await desk.refresh();
-    assert.equal(desk.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    await poller.refresh();
+    assert.equal(poller.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
     server.isLive = true;
     server.state = null;
-    await desk.refresh();
-    assert.deepEqual(desk.pictures, []);
+    await poller.refresh();
+    assert.deepEqual(poller.pictures, []);
   });
 
   it('keeps the last data and does not compare when a poll fails', async () => {
-    const watch = desk.watch();
+    const watch = poller.watch();
     await settle();
     server.failure = new ClientError(fleetError('timeout', 'no answer in time'));
-    await desk.refresh();
-    assert.equal(desk.picture('api')?.difference?.unchanged, 10);
-    assert.match(desk.picture('api')?.failure ?? '', /prod-api/);
+    await poller.refresh();
+    assert.equal(poller.picture('api')?.difference?.unchanged, 10);
+    assert.match(poller.picture('api')?.failure ?? '', /prod-api/);
     const before = server.times('difference');
     await clock.advance(60_000);
     assert.equal(server.times('difference'), before);

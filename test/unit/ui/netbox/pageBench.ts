@@ -41,7 +41,7 @@ export const differenceOfAllKinds = reportOf({
 /** A NetBox page backed by a fake server, with the commands that the page has run. */
 export interface PageBench {
   readonly page: ConsolePage;
-  readonly desk: NetBoxPoller;
+  readonly poller: NetBoxPoller;
   readonly ran: unknown[][];
   readonly nowMs: number;
   dispose(): void;
@@ -58,27 +58,27 @@ export async function openBench(difference: () => NetBoxReport): Promise<PageBen
     objects: async () => [],
     update: async () => stateOf(),
   };
-  const desk = new NetBoxPoller({
+  const poller = new NetBoxPoller({
     clock,
     connections: () => [{ id: 'api', name: 'api', netbox, isLive: true }],
   });
-  await desk.refresh();
-  await desk.compare('api');
+  await poller.refresh();
+  await poller.compare('api');
   const ran: unknown[][] = [];
   const page = openNetBoxPage(
     'api',
     { model, clock, run: async (...call) => void ran.push(call), copy: async () => undefined },
-    desk,
+    poller,
   );
   if (page === null) throw new Error('The NetBox page could not be opened.');
   return {
     page,
-    desk,
+    poller,
     ran,
     nowMs: clock.now(),
     dispose() {
       page.dispose();
-      desk.dispose();
+      poller.dispose();
       model.dispose();
     },
   };

@@ -47,8 +47,8 @@ const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
   const cluster = { ...buildCluster('prod'), isNodeLost: false };
-  const buttons = (guest: object, over: object = {}, desk = picture()) =>
-    reported(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...over }, desk));
+  const buttons = (guest: object, over: object = {}, poller = picture()) =>
+    reported(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...over }, poller));
   const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
 
   it("are disabled with a reason if they do not apply to the guest's state", () => {
@@ -120,8 +120,8 @@ describe('the buttons of a guest', () => {
     assert.equal(unwritable.at(-1), changeTextMessages.turnOnWrites());
     assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
     const guest = buildGuest(150, { haManaged: 'notManaged' });
-    const ha = (desk: DeskPicture, location = cluster) =>
-      reported(guestHaButtons('guest:demo.prod/150', guest, undefined, location, desk));
+    const ha = (poller: DeskPicture, location = cluster) =>
+      reported(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
     assert.deepEqual(ha(picture()), enabled('add_to_ha'));
     assert.deepEqual(
       ha(picture({ permissions: ['view'] })),
@@ -146,8 +146,8 @@ describe('the buttons of a guest', () => {
   it("agree with the tooltip of the guest's row", () => {
     const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
     const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
-    const why = (rowId: string, desk: DeskPicture) => {
-      model.setRights('demo', desk);
+    const why = (rowId: string, poller: DeskPicture) => {
+      model.setRights('demo', poller);
       return offSentences(model, rowId);
     };
     const titles = (...operations: VerbName[]) =>
