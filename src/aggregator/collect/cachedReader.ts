@@ -28,7 +28,7 @@ const oldestMs = 10_000;
  * Cached responses are not used while a request has been in flight for this long and for a multiple of its typical
  * duration.
  */
-const doubtfulAfterMs = 400;
+const stalledAfterMs = 400;
 const usualTimes = 4;
 
 /** A recently requested list. */
@@ -148,7 +148,7 @@ export class CachedReader implements ClusterReader, Disposable {
 
   #isSilent(list: ClusterList): boolean {
     const { underWayMs, usualMs } = this.#reader.pace(list);
-    return underWayMs !== null && underWayMs > Math.max(doubtfulAfterMs, usualTimes * (usualMs ?? 0));
+    return underWayMs !== null && underWayMs > Math.max(stalledAfterMs, usualTimes * (usualMs ?? 0));
   }
 
   #isOfBefore(list: ClusterList): boolean {

@@ -159,8 +159,8 @@ export class PveClusterReader implements ClusterReader {
   async #requestStatus(): Promise<PveList<'status'>> {
     const answer = await this.endpoints.getStatus(this.#times.deadlineMs('status'));
     const { rows, dropped } = answer.parsed;
-    const doubt = this.#loneNode.judge(rows, dropped);
-    if (doubt !== null) throw this.#unexpected('status', doubt);
+    const problem = this.#loneNode.judge(rows, dropped);
+    if (problem !== null) throw this.#unexpected('status', problem);
     this.#name = nameInStatus(rows, dropped) ?? this.#name;
     return answer;
   }

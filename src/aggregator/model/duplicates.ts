@@ -20,7 +20,7 @@ export interface MarkedCluster {
 /** Returns the identifying data of a cluster, or `null` if its records may belong to another cluster. */
 export function markedCluster(records: FleetRecords): MarkedCluster | null {
   const [cluster] = records.clusters;
-  if (cluster === undefined || isDoubtful(cluster)) return null;
+  if (cluster === undefined || isMisrouted(cluster)) return null;
   return {
     key: cluster.key,
     urls: cluster.endpoints
@@ -36,12 +36,12 @@ export function comparisonKey(records: FleetRecords): string {
   const urls = cluster?.endpoints.map(({ url, error }) => [url, error?.code === 'unexpectedShape']);
   // Proxmox returns nodes in varying order.
   const nodes = records.nodes.map(({ name, sslFingerprint }) => `${name} ${sslFingerprint}`).sort();
-  const isSure = cluster !== undefined && !isDoubtful(cluster);
+  const isSure = cluster !== undefined && !isMisrouted(cluster);
   return JSON.stringify([isSure, cluster?.authority, urls, nodes, records.guests.length > 0]);
 }
 
 /** Whether the cluster's addresses may lead to another cluster. */
-function isDoubtful({ freshness }: Cluster): boolean {
+function isMisrouted({ freshness }: Cluster): boolean {
   return freshness.error?.code === 'unexpectedShape';
 }
 

@@ -98,7 +98,7 @@ function lossAlarm(scene: ClusterScene): Alarm {
         : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
       ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
       ...resetText(scene, present),
-      ...(refused === null ? [] : [refused.doubt]),
+      ...(refused === null ? [] : [refused.caveat]),
     ].join(' '),
     guests,
     actions: lost.length === 0 ? [] : [wakeButton(lost.map((name) => source.nodeId(entry.id, name)))],
@@ -162,7 +162,7 @@ const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFin
  * if there are none. They may hold the majority, in which case the cluster is still running without the connected
  * node.
  */
-function refusedSides({ views }: Quorum): { readonly doubt: string; readonly nextStep: string } | null {
+function refusedSides({ views }: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
   const nodesWhere = (isSo: (code: string) => boolean): string[] =>
     views.flatMap(({ node, endpoint, quorate, error }) =>
       quorate === null && error !== null && isSo(error.code) ? [nameText(node ?? endpoint)] : [],
@@ -173,10 +173,10 @@ function refusedSides({ views }: Quorum): { readonly doubt: string; readonly nex
   const nodes = [...byUs, ...byThem].join(', ');
   return byUs.length > 0
     ? {
-        doubt: messages.certificateRejected({ nodes }),
+        caveat: messages.certificateRejected({ nodes }),
         nextStep: messages.certificateRejectedNextStep({ nodes }),
       }
-    : { doubt: messages.tokenRejected({ nodes }), nextStep: messages.tokenRejectedNextStep({ nodes }) };
+    : { caveat: messages.tokenRejected({ nodes }), nextStep: messages.tokenRejectedNextStep({ nodes }) };
 }
 
 /** Waking nodes that are powered off restores their votes. It has no effect on a node that is running. */

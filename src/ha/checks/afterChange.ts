@@ -3,7 +3,7 @@ import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { narrow } from '../prediction/judgedNodes.ts';
 import { isPlacementUnread } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
-import { loadDoubts } from '../prediction/reportedLoad.ts';
+import { loadCaveats } from '../prediction/reportedLoad.ts';
 import { settle } from '../prediction/settle.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
 import { restNeededMs } from './bestNode.ts';
@@ -24,7 +24,7 @@ export interface ForeseenMove {
 export interface ChangeOutlook {
   readonly moves: readonly ForeseenMove[];
   /** Why the final placement cannot be predicted, as a sentence. `null` if it can. */
-  readonly doubt: string | null;
+  readonly uncertainty: string | null;
   /** Findings that the change introduces. */
   readonly added: readonly Finding[];
   /** Findings that the change resolves. */
@@ -42,26 +42,26 @@ export function afterChange(
   if (notCurrent !== null || isPlacementUnread(changed))
     return {
       moves: [],
-      doubt: predictionMessages.changeEffectUnknown(),
+      uncertainty: predictionMessages.changeEffectUnknown(),
       added: findFindings({ ...rested, picture: changed }).filter(isNewTo(before)),
       mended: [],
     };
   const now = settle(picture).round;
   const { round: then, isAtRest } = settle(changed);
   const ties = new TiedGuests(changed);
-  const hasDoubts = loadDoubts(changed).length > 0;
+  const isLoadUncertain = loadCaveats(changed).length > 0;
   const moves = changed.resources.flatMap((resource): ForeseenMove[] => {
     const { sid } = resource;
     const to = then.records[sid]?.node;
     if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
-    const isOneOfSeveral = hasDoubts && (narrow(then, sid)?.candidates.length ?? 0) > 1;
+    const isOneOfSeveral = isLoadUncertain && (narrow(then, sid)?.candidates.length ?? 0) > 1;
     const { can, why } = ties.move(sid, to);
     return [{ resource, to, isOneOfSeveral, obstacle: can === false ? why : null }];
   });
   const after = findFindings({ ...rested, picture: movedTo(changed, moves) });
   return {
     moves,
-    doubt: isAtRest ? null : predictionMessages.changeCausesEndlessMoves(),
+    uncertainty: isAtRest ? null : predictionMessages.changeCausesEndlessMoves(),
     added: after.filter(isNewTo(before)),
     mended: before.filter(isNewTo(after)),
   };

@@ -2,17 +2,17 @@ import type { HaRule } from '../../contract/model/placement.ts';
 import { said } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
-import { failbackDoubts } from './reportedFailback.ts';
-import { loadDoubts } from './reportedLoad.ts';
+import { failbackCaveats } from './reportedFailback.ts';
+import { loadCaveats } from './reportedLoad.ts';
 
 /**
  * Returns the reasons why HA may choose a different eligible node than the predicted one. They do not affect whether
  * an eligible node exists.
  */
-export function choiceDoubts(picture: ClusterPicture): string[] {
+export function nodeChoiceCaveats(picture: ClusterPicture): string[] {
   return [
-    ...loadDoubts(picture),
-    ...failbackDoubts(picture),
+    ...loadCaveats(picture),
+    ...failbackCaveats(picture),
     ...picture.rules.filter(avoidsNodes).map(weighingUnknown),
   ];
 }

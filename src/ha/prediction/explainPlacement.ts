@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { PlacementExplanation } from '../../contract/model/placementExplanation.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
-import { choiceDoubts } from './choiceDoubts.ts';
+import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
@@ -13,7 +13,7 @@ import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { reportedFailback } from './reportedFailback.ts';
-import { loadDoubts } from './reportedLoad.ts';
+import { loadCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
 import { whyStuck } from './ruleWords.ts';
 import { settle } from './settle.ts';
@@ -29,7 +29,7 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
   };
   const { cluster } = picture;
   const gaps = unreadInputs(picture);
-  const unknowns = [...gaps, ...choiceDoubts(picture)];
+  const unknowns = [...gaps, ...nodeChoiceCaveats(picture)];
   const resource = picture.resources.find((candidate) => candidate.sid === sid);
   const round = new ForeseenRound(reportedServices(picture), usableNodes(picture));
   const narrowed = narrow(round, sid);
@@ -117,7 +117,7 @@ function bestNode({ picture, round, resource: { sid }, narrowed }: Facts): {
   readonly isUnknown: boolean;
 } {
   const { candidates } = narrowed;
-  if (candidates.length > 1 && loadDoubts(picture).length > 0) return { node: null, isUnknown: true };
+  if (candidates.length > 1 && loadCaveats(picture).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
   // The resource must not count toward the load of its current node.
@@ -217,7 +217,7 @@ function hangsOnFailback({ picture, round, resource, narrowed }: Facts): boolean
 
 /** Lists the candidate nodes if incomplete load data makes HA's choice unpredictable. Returns `null` otherwise. */
 function byLoad({ picture, resource }: Facts, round: ForeseenRound): string | null {
-  if (loadDoubts(picture).length === 0) return null;
+  if (loadCaveats(picture).length === 0) return null;
   const candidates = narrow(round, resource.sid)?.candidates ?? [];
   return candidates.length > 1 ? candidates.join(', ') : null;
 }

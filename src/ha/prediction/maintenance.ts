@@ -6,14 +6,14 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { quorumMargin } from '../quorumMargin.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
-import { choiceDoubts } from './choiceDoubts.ts';
+import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { drainProgress } from './drainProgress.ts';
 import { sidOf } from './guestIds.ts';
 import { targetsAfter } from './loadAfter.ts';
 import { readinessAnswer } from './maintenanceAnswer.ts';
 import { isUnderway, keepsBusy } from './maintenanceState.ts';
-import { guestDoubts, isPlacementUnread, unreadInputs } from './missingInputs.ts';
+import { guestCaveats, isPlacementUnread, unreadInputs } from './missingInputs.ts';
 import { moveThere } from './moveThere.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { quorumAfter } from './quorumAfter.ts';
@@ -32,16 +32,16 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
   const gaps = [
-    ...nodeDoubts(picture, node),
+    ...nodeCaveats(picture, node),
     ...unreadInputs(picture),
-    ...guestDoubts(picture.guests.filter((guest) => guest.node === node)),
+    ...guestCaveats(picture.guests.filter((guest) => guest.node === node)),
   ];
   const ties = new TiedGuests(picture);
   const { fates, isAtRest, leftOut } = fatesOf(picture, node, ties);
   if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(picture, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...choiceDoubts(picture), ...startUnknowns(fates, ties)];
+  const unknowns = [...gaps, ...nodeChoiceCaveats(picture), ...startUnknowns(fates, ties)];
   const affected = fates.filter(({ fate }) => fate !== 'stays');
   const facts = {
     cluster: picture.cluster.key,
@@ -60,7 +60,7 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
   return { ...facts, ...readinessAnswer(facts, picture, gaps.length === 0) };
 }
 
-function nodeDoubts({ nodes, cluster }: ClusterPicture, name: string): string[] {
+function nodeCaveats({ nodes, cluster }: ClusterPicture, name: string): string[] {
   const node = nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return [missingDataMessages.nodeNotFound({ node: name })];
   if (cluster.mode !== 'cluster' && cluster.mode !== 'standalone')

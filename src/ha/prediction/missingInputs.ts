@@ -5,7 +5,7 @@ import { checkMessages } from '../checks/checkMessages.ts';
 import { said } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { whyNotRead } from '../checks/notChecked.ts';
-import { choiceDoubts } from './choiceDoubts.ts';
+import { nodeChoiceCaveats } from './choiceDoubts.ts';
 import { type ClusterPicture, isIgnored, recordOf } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { strayResources } from './strayResources.ts';
@@ -13,11 +13,11 @@ import { unclearRules } from './unclearRules.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
 export function missingInputs(picture: ClusterPicture): string[] {
-  return [...unreadInputs(picture), ...guestDoubts(picture.guests), ...choiceDoubts(picture)];
+  return [...unreadInputs(picture), ...guestCaveats(picture.guests), ...nodeChoiceCaveats(picture)];
 }
 
 /** Returns a caveat if it is unknown whether some guests are managed by HA. */
-export function guestDoubts(guests: readonly Pick<Guest, 'haManaged'>[]): string[] {
+export function guestCaveats(guests: readonly Pick<Guest, 'haManaged'>[]): string[] {
   return guests.some(({ haManaged }) => haManaged === 'unknown')
     ? [missingDataMessages.haMembershipMissing()]
     : [];
@@ -76,7 +76,7 @@ export function unreportedInputs(picture: ClusterPicture): string[] {
     picture.rules.some(({ disabled, conflictsTold }) => !disabled && conflictsTold === false),
     missingDataMessages.ruleConflictsMissing(),
   );
-  return [...unknowns, ...placementDoubts(picture)];
+  return [...unknowns, ...ruleCaveats(picture)];
 }
 
 /** The node states of the HA manager (`node_status`). */
@@ -98,7 +98,7 @@ function missingGuests({ rules, resources, guests, cluster }: ClusterPicture): s
 }
 
 /** Reports invalid references in rules and groups, and rules that are not understood. */
-function placementDoubts(picture: ClusterPicture): string[] {
+function ruleCaveats(picture: ClusterPicture): string[] {
   const { nodes, rules, groups, cluster } = picture;
   const known = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.

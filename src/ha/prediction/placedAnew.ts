@@ -15,7 +15,7 @@ export interface PlacedAnew {
   readonly fates: readonly FatedResource[];
   readonly round: ForeseenRound;
   /** Sentences that describe timing effects that could change the placement. */
-  readonly doubts: readonly string[];
+  readonly caveats: readonly string[];
 }
 
 /**
@@ -45,18 +45,18 @@ export function placeAll(
   const placed = new Set(waiting.map(({ sid }) => sid));
   const restless = new Set(round.restless);
   const isMasterLost = lost.has(picture.cluster.master.node ?? '');
-  const doubt = (isSo: boolean, text: string): string[] => (isSo ? [text] : []);
+  const caveatIf = (isSo: boolean, text: string): string[] => (isSo ? [text] : []);
   return {
     round,
     fates: picture.resources
       .filter(({ sid }) => restless.has(sid) || services.records[sid] === undefined)
       .sort((a, b) => byCodeUnit(a.sid, b.sid))
       .map((resource) => fateOf(resource, { picture, round, lost, isPlacedAnew: placed.has(resource.sid) })),
-    doubts: [
-      ...doubt(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
-      ...doubt(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+    caveats: [
+      ...caveatIf(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
+      ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
       // A new master fences all of the nodes at the same time.
-      ...doubt(
+      ...caveatIf(
         !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
         predictionMessages.staggeredFencing(),
       ),

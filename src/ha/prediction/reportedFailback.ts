@@ -16,7 +16,7 @@ export function reportedFailback(
 }
 
 /** Returns a caveat if resources with rules or groups have an unknown failback setting. */
-export function failbackDoubts({
+export function failbackCaveats({
   resources,
   groups,
   rules,

@@ -34,7 +34,7 @@ export function loadFigures({ nodes, guests }: ClusterPicture): LoadFigures {
 }
 
 /** Returns the reasons why the predicted load comparison may differ from HA's. It is exact if there are none. */
-export function loadDoubts(picture: ClusterPicture): string[] {
+export function loadCaveats(picture: ClusterPicture): string[] {
   const { scheduler } = picture.cluster.master;
   if (picture.resources.length === 0) return [];
   switch (scheduler) {
@@ -43,13 +43,13 @@ export function loadDoubts(picture: ClusterPicture): string[] {
     case 'unknown':
       return [missingDataMessages.schedulerMissing()];
     case 'static':
-      return [...nodeDoubts(picture), ...guestDoubts(picture)];
+      return [...nodeCaveats(picture), ...guestCaveats(picture)];
     case 'dynamic':
-      return [missingDataMessages.dynamicLoadApproximated(), ...nodeDoubts(picture), ...guestDoubts(picture)];
+      return [missingDataMessages.dynamicLoadApproximated(), ...nodeCaveats(picture), ...guestCaveats(picture)];
   }
 }
 
-function nodeDoubts({ nodes, cluster }: ClusterPicture): string[] {
+function nodeCaveats({ nodes, cluster }: ClusterPicture): string[] {
   const silent = nodes
     .filter(
       ({ online, maxCpu, maxMemoryBytes }) => online === true && (maxCpu === null || maxMemoryBytes === null),
@@ -64,7 +64,7 @@ function nodeDoubts({ nodes, cluster }: ClusterPicture): string[] {
   return [format({ nodes: silent.join(', ') })];
 }
 
-function guestDoubts({ nodes, guests, resources }: ClusterPicture): string[] {
+function guestCaveats({ nodes, guests, resources }: ClusterPicture): string[] {
   const known = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
   const areCoresAlike = new Set(cores.values()).size <= 1;

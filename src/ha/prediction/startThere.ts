@@ -32,16 +32,16 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
   for (;;) {
     const { can, why, notes } = ties.start(sid, to);
     if (can === true) return { ...fated, to, why: sentences(before, notes) };
-    const doubt = can === null;
+    const isUncertain = can === null;
     const said = joinSentences(
       before,
-      (doubt ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
+      (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
         node: to,
         reason: why,
       }),
     );
     const record = round.records[sid];
-    if (doubt || record === undefined) return { ...fated, to, fate: 'unknown', why: said };
+    if (isUncertain || record === undefined) return { ...fated, to, fate: 'unknown', why: said };
     if (round.reported.relocationsUnreported.has(sid))
       return {
         ...fated,

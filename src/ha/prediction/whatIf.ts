@@ -102,7 +102,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   )
     .map((fated) => stopsWithNode(fated, down, read))
     .filter(({ fate }) => fate !== 'stays');
-  unknowns.push(...(placed?.doubts ?? []), ...startUnknowns(fates, ties));
+  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(fates, ties));
   return {
     cluster: picture.cluster.key,
     lost,

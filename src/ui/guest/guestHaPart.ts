@@ -77,7 +77,7 @@ export function guestHaPart(
     };
   }
   const notManaged = guest?.haManaged === 'notManaged';
-  if (notManaged && !isOld(context) && doubtOf(context) === null) {
+  if (notManaged && !isOld(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
     const isNodeLost = entry !== undefined && model.isLost(entry.id, guest.node);
     return {
@@ -98,7 +98,7 @@ function isOld(context: ClusterContext | undefined): boolean {
 }
 
 /** Returns why the HA resource list may be incomplete; `null` if it was loaded in full. */
-function doubtOf(context: ClusterContext | undefined): string | null {
+function incompleteReason(context: ClusterContext | undefined): string | null {
   return context === undefined
     ? null
     : (unreadParts(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
@@ -136,7 +136,7 @@ function unknownReason({ context, detail, reading, guest, entry }: GuestPageFact
   if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).what;
   if (isOld(context)) return guestPageMessages.clusterUnreachable();
   return (
-    doubtOf(context) ?? (guest === null ? whyNotListed(entry) : guestPageMessages.managementNotReported())
+    incompleteReason(context) ?? (guest === null ? whyNotListed(entry) : guestPageMessages.managementNotReported())
   );
 }
 

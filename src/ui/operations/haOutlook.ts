@@ -45,7 +45,7 @@ export function outlookOf(model: FleetModel, clusterId: string, change: HaChange
   );
   return {
     lines: wordOutlook(outlook, entry.record.fencing.state === 'disarmed'),
-    isQuiet: outlook.moves.length === 0 && outlook.doubt === null && outlook.added.length === 0,
+    isQuiet: outlook.moves.length === 0 && outlook.uncertainty === null && outlook.added.length === 0,
   };
 }
 
@@ -69,7 +69,7 @@ function changed(picture: ClusterPicture, { rule, group, resources }: HaChange):
 }
 
 /** Formats a prediction as lines of text. While HA is disarmed, the moves are deferred until it is armed. */
-export function wordOutlook({ moves, doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
+export function wordOutlook({ moves, uncertainty: doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
   return [
     ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
     ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),

@@ -12,7 +12,7 @@ export interface OptionRow {
 
 /** Converts the server's choices to quick pick items, with icons for warnings and blockers. */
 export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
-  return choices.map(({ value, detail, is_doubtful: isDoubtful, obstacle: against }) => {
+  return choices.map(({ value, detail, is_doubtful: hasWarning, obstacle: against }) => {
     const obstacle = against === null ? null : plainText(against, 200);
     const meaning = plainText(detail ?? '', 300);
     return {
@@ -20,7 +20,7 @@ export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
       label: plainText(value, 100),
       description:
         obstacle === null
-          ? `${isDoubtful === true ? '$(warning) ' : ''}${meaning}`
+          ? `${hasWarning === true ? '$(warning) ' : ''}${meaning}`
           : `$(circle-slash) ${obstacle}`,
       obstacle,
     };

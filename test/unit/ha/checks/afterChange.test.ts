@@ -17,7 +17,7 @@ function outlook(
 ) {
   const picture = pictureWith({ rules: before });
   const input = { picture, notCurrent, nowMs: builtAtMs, disarmedLimitMs: 60_000 };
-  const { moves, doubt, added, mended } = afterChange(input, { ...picture, rules });
+  const { moves, uncertainty: doubt, added, mended } = afterChange(input, { ...picture, rules });
   return {
     moves: moves.map(({ resource: { sid }, to }) => `${sid} ${to}`),
     doubt,
