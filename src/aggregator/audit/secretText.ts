@@ -19,8 +19,8 @@ const value = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y
 /** Parts of a PEM delimiter, plain or URL-encoded. */
 const dashes = '(?:-|%2D){5}';
 const blank = '(?:[ +]|%20)';
-const keyMark = (edge: string): string =>
-  `${dashes}${edge}${blank}(?:[A-Z0-9]+${blank})*PRIVATE${blank}KEY${dashes}`;
+const keyMark = (position: string): string =>
+  `${dashes}${position}${blank}(?:[A-Z0-9]+${blank})*PRIVATE${blank}KEY${dashes}`;
 
 const secretForms: readonly RegExp[] = [
   // A truncated key block is masked to the end of the text.

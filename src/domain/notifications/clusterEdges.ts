@@ -1,11 +1,11 @@
 import type { Alarm } from '../alarms/alarm.ts';
 import { DebouncedState } from './debouncedState.ts';
-import { type EdgeName, edgeRule, quietMs } from './noticeKinds.ts';
+import { type TransitionName, transitionRule, quietMs } from './noticeKinds.ts';
 import type { Sign } from './noticeSigns.ts';
 
 /** A transition that is ready to be reported. */
-export interface DueEdge {
-  readonly edge: EdgeName;
+export interface DueTransition {
+  readonly transition: TransitionName;
   /** The id of the alarm, or of one of its guests. */
   readonly subject: string;
   /** The current alarm, or its last version if it has ended. */
@@ -14,9 +14,9 @@ export interface DueEdge {
 }
 
 /** Tracks the debounced alarm transitions of one cluster, and when each kind was last reported. */
-export class ClusterEdges {
-  readonly #known = new Map<string, DueEdge>();
-  readonly #reportedMs = new Map<EdgeName, number>();
+export class ClusterTransitions {
+  readonly #known = new Map<string, DueTransition>();
+  readonly #reportedMs = new Map<TransitionName, number>();
   #wasJudged = false;
 
   /**
@@ -27,11 +27,11 @@ export class ClusterEdges {
    */
   observe(signs: readonly Sign[], isJudged: boolean, nowMs: number): void {
     const present = new Set<string>();
-    for (const { edge, subject, alarm } of signs) {
-      const key = `${edge} ${subject}`;
+    for (const { transition, subject, alarm } of signs) {
+      const key = `${transition} ${subject}`;
       present.add(key);
       const cell = this.#known.get(key)?.cell ?? this.#newCell(nowMs);
-      this.#known.set(key, { edge, subject, alarm, cell });
+      this.#known.set(key, { transition, subject, alarm, cell });
       cell.observe(true, nowMs);
     }
     for (const [key, { cell }] of this.#known)
@@ -40,42 +40,42 @@ export class ClusterEdges {
   }
 
   /** Returns the transitions that have lasted long enough, and when the next one is due (`null` if none is pending). */
-  due(nowMs: number): { readonly edges: readonly DueEdge[]; readonly nextMs: number | null } {
-    const edges: DueEdge[] = [];
+  due(nowMs: number): { readonly transitions: readonly DueTransition[]; readonly nextMs: number | null } {
+    const transitions: DueTransition[] = [];
     let nextMs: number | null = null;
     for (const [key, known] of this.#known) {
-      const { edge: name, cell } = known;
-      const direction = cell.edge;
+      const { transition: name, cell } = known;
+      const direction = cell.transition;
       if (direction === null) {
         if (cell.isAtRest) this.#known.delete(key);
         continue;
       }
-      const edge = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
+      const transition = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
       // Quorum in one partition does not count as regained.
-      if (edge === 'quorumRegained' && this.standing('splitView').length > 0) continue;
-      const settledMs = cell.changedMs + edgeRule(edge ?? name).settleMs;
-      const reportedMs = edge === null ? undefined : this.#reportedMs.get(edge);
+      if (transition === 'quorumRegained' && this.standing('splitView').length > 0) continue;
+      const settledMs = cell.changedMs + transitionRule(transition ?? name).settleMs;
+      const reportedMs = transition === null ? undefined : this.#reportedMs.get(transition);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + quietMs);
       if (atMs > nowMs) nextMs = Math.min(nextMs ?? atMs, atMs);
-      else if (edge === null) cell.accept();
-      else edges.push({ ...known, edge });
+      else if (transition === null) cell.accept();
+      else transitions.push({ ...known, transition });
     }
-    return { edges, nextMs };
+    return { transitions, nextMs };
   }
 
   /** Returns the active conditions of one kind, whether or not they were reported. */
-  standing(name: EdgeName): DueEdge[] {
-    return [...this.#known.values()].filter(({ edge, cell }) => edge === name && cell.isBad);
+  standing(name: TransitionName): DueTransition[] {
+    return [...this.#known.values()].filter(({ transition, cell }) => transition === name && cell.isBad);
   }
 
   /** Returns the active conditions of one kind that have not been reported yet, even if they are not due. */
-  rising(name: EdgeName): DueEdge[] {
-    return this.standing(name).filter(({ cell }) => cell.edge === 'rise');
+  rising(name: TransitionName): DueTransition[] {
+    return this.standing(name).filter(({ cell }) => cell.transition === 'rise');
   }
 
   /** Records that a transition was reported, which delays the next one of its kind. */
-  reported(edge: EdgeName, nowMs: number): void {
-    this.#reportedMs.set(edge, nowMs);
+  reported(transition: TransitionName, nowMs: number): void {
+    this.#reportedMs.set(transition, nowMs);
   }
 
   #newCell(nowMs: number): DebouncedState {

@@ -46,7 +46,7 @@ export class DebouncedState {
   }
 
   /** The transition that is waiting to be reported, if any. */
-  get edge(): 'rise' | 'fall' | null {
+  get transition(): 'rise' | 'fall' | null {
     if (!this.#isReadable || this.#value === null || this.#value === this.#reported) return null;
     return this.#value ? 'rise' : 'fall';
   }

@@ -19,21 +19,21 @@ const followUps = {
 type FollowUp = keyof typeof followUps;
 
 /** A transition that causes a notification: the start of an alarm, or a follow-up. */
-export type EdgeName = NotifiedAlarmKind | FollowUp;
+export type TransitionName = NotifiedAlarmKind | FollowUp;
 
 /** All transitions, in the order in which simultaneous ones are shown. */
-export const edgeNames: readonly EdgeName[] = [
+export const transitionNames: readonly TransitionName[] = [
   ...alarmKinds.filter(isNotified),
   ...(Object.keys(followUps) as FollowUp[]),
 ];
 
 /** Returns when a transition causes a notification. */
-export function edgeRule(edge: EdgeName): NotificationRule {
-  return isFollowUp(edge) ? followUps[edge] : notificationOf(edge);
+export function transitionRule(transition: TransitionName): NotificationRule {
+  return isFollowUp(transition) ? followUps[transition] : notificationOf(transition);
 }
 
-function isFollowUp(edge: EdgeName): edge is FollowUp {
-  return edge in followUps;
+function isFollowUp(transition: TransitionName): transition is FollowUp {
+  return transition in followUps;
 }
 
 /**
@@ -61,7 +61,7 @@ export interface NoticeButton {
 /** A notification that is ready to be shown. */
 export interface Notice {
   readonly kind: NoticeKind;
-  readonly edge: EdgeName | 'deletion' | 'start';
+  readonly transition: TransitionName | 'deletion' | 'start';
   /** The event and the next step. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NoticeButton[];

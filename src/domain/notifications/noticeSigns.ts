@@ -1,10 +1,10 @@
 import type { Alarm } from '../alarms/alarm.ts';
 import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
-import type { EdgeName, NoticeSettings } from './noticeKinds.ts';
+import type { TransitionName, NoticeSettings } from './noticeKinds.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
 export interface Sign {
-  readonly edge: EdgeName;
+  readonly transition: TransitionName;
   /** The id of the alarm, or of one of its guests. */
   readonly subject: string;
   readonly alarm: Alarm;
@@ -17,15 +17,15 @@ export function signsOf(
   nowMs: number,
 ): Sign[] {
   return alarms.flatMap((alarm): Sign[] => {
-    const edge = alarm.kind;
-    if (!isNotified(edge) || alarm.acknowledged !== null) return [];
+    const transition = alarm.kind;
+    if (!isNotified(transition) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
-    if (edge === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
+    if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const own =
-      alarmKind(edge).scope === 'guests'
-        ? alarm.guests.map(({ id }) => ({ edge, subject: id, alarm }))
-        : [{ edge, subject: alarm.id, alarm }];
-    const isLong = edge === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
+      alarmKind(transition).scope === 'guests'
+        ? alarm.guests.map(({ id }) => ({ edge: transition, subject: id, alarm }))
+        : [{ edge: transition, subject: alarm.id, alarm }];
+    const isLong = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...own,
       ...(alarm.haIsDone ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),

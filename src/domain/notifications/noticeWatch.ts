@@ -2,11 +2,11 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { PassedTime } from '../../base/passedTime.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
-import { ClusterEdges, type DueEdge } from './clusterEdges.ts';
+import { ClusterTransitions, type DueTransition } from './clusterEdges.ts';
 import {
-  type EdgeName,
-  edgeNames,
-  edgeRule,
+  type TransitionName,
+  transitionNames,
+  transitionRule,
   type Notice,
   type NoticeSettings,
   quietMs,
@@ -26,7 +26,7 @@ export interface NoticeWatchOptions {
 
 /** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
 interface Reported {
-  readonly edge: EdgeName;
+  readonly transition: TransitionName;
   readonly clusterId: string;
   /** The subject, in a form that is the same for all connections. */
   readonly subject: string;
@@ -40,7 +40,7 @@ interface Reported {
  */
 export class NoticeWatch implements Disposable {
   readonly #options: NoticeWatchOptions;
-  readonly #clusters = new Map<string, ClusterEdges>();
+  readonly #clusters = new Map<string, ClusterTransitions>();
   readonly #subscription: Disposable;
   readonly #passed: PassedTime;
   #reported: Reported[] = [];
@@ -83,13 +83,13 @@ export class NoticeWatch implements Disposable {
     for (const id of clusterIds) {
       const sections = model.cluster(id)?.sections;
       if (sections === undefined) continue;
-      const edges = this.#clusters.get(id) ?? new ClusterEdges();
-      this.#clusters.set(id, edges);
+      const transitions = this.#clusters.get(id) ?? new ClusterTransitions();
+      this.#clusters.set(id, transitions);
       const isJudged =
         model.lastKnown(id) === null &&
         sections.status.state === 'read' &&
         sections.haStatus.state === 'read';
-      edges.observe(signsOf(model.alarms.of(id), settings, nowMs), isJudged, this.#passed.ms);
+      transitions.observe(signsOf(model.alarms.of(id), settings, nowMs), isJudged, this.#passed.ms);
     }
   }
 
@@ -99,15 +99,15 @@ export class NoticeWatch implements Disposable {
     this.#timer = null;
     const passedMs = this.#passed.ms;
     this.#reported = this.#reported.filter(({ atMs }) => passedMs - atMs < quietMs);
-    const unreadable: [clusterId: string, edge: DueEdge][] = [];
+    const unreadable: [clusterId: string, edge: DueTransition][] = [];
     let nextMs: number | null = null;
     for (const [clusterId, cluster] of this.#clusters) {
       this.#tellSplit(clusterId, cluster, passedMs);
       const due = cluster.due(passedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
-      const fresh = due.edges.filter((edge) => this.#isNews(clusterId, cluster, edge, passedMs));
-      for (const { cell } of due.edges) cell.accept();
-      for (const one of fresh) if (one.edge === 'unreachable') unreadable.push([clusterId, one]);
+      const fresh = due.transitions.filter((transition) => this.#isNews(clusterId, cluster, transition, passedMs));
+      for (const { cell } of due.transitions) cell.accept();
+      for (const one of fresh) if (one.transition === 'unreachable') unreadable.push([clusterId, one]);
       this.#tellCluster(clusterId, cluster, fresh, passedMs);
     }
     this.#tellUnreadable(unreadable, passedMs);
@@ -118,7 +118,7 @@ export class NoticeWatch implements Disposable {
    * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
    * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
    */
-  #tellSplit(clusterId: string, cluster: ClusterEdges, passedMs: number): void {
+  #tellSplit(clusterId: string, cluster: ClusterTransitions, passedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.rising('splitView');
@@ -130,96 +130,96 @@ export class NoticeWatch implements Disposable {
       split.cell.accept();
       return;
     }
-    const isDue = cluster.due(passedMs).edges.some(({ edge }) => edge === 'splitView' || edge === 'nodeLost');
+    const isDue = cluster.due(passedMs).transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
     if (!isDue || !this.#isNews(clusterId, cluster, split, passedMs)) return;
     for (const node of untold) this.#remember(clusterId, node, passedMs);
-    for (const { edge, cell } of [split, ...untold]) {
+    for (const { transition, cell } of [split, ...untold]) {
       cell.accept();
-      cluster.reported(edge, passedMs);
+      cluster.reported(transition, passedMs);
     }
-    this.#tell('splitView', { model, entries: [entry], edges: [split] }, untold);
+    this.#tell('splitView', { model, entries: [entry], transitions: [split] }, untold);
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
-  #isNews(clusterId: string, cluster: ClusterEdges, due: DueEdge, passedMs: number): boolean {
+  #isNews(clusterId: string, cluster: ClusterTransitions, due: DueTransition, passedMs: number): boolean {
     const { settings, isWatched } = this.#options;
-    if (!settings.isOn(edgeRule(due.edge).kind) || isWatched(clusterId)) return false;
+    if (!settings.isOn(transitionRule(due.transition).kind) || isWatched(clusterId)) return false;
     // Each connection reports its own loss of contact.
-    const before = due.edge === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
+    const before = due.transition === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
     if (before === undefined) this.#remember(clusterId, due, passedMs);
-    else cluster.reported(due.edge, before.atMs);
+    else cluster.reported(due.transition, before.atMs);
     return before === undefined;
   }
 
-  #remember(clusterId: string, due: DueEdge, atMs: number): void {
-    this.#reported.push({ edge: due.edge, clusterId, subject: subjectOf(due), atMs });
+  #remember(clusterId: string, due: DueTransition, atMs: number): void {
+    this.#reported.push({ transition: due.transition, clusterId, subject: subjectOf(due), atMs });
   }
 
-  #reportOf(clusterId: string, due: DueEdge): Reported | undefined {
+  #reportOf(clusterId: string, due: DueTransition): Reported | undefined {
     return this.#reported.find(
       (reported) =>
-        reported.edge === due.edge &&
+        reported.transition === due.transition &&
         reported.subject === subjectOf(due) &&
         isSameCluster(this.#options.model, reported.clusterId, clusterId),
     );
   }
 
-  #tellCluster(clusterId: string, cluster: ClusterEdges, due: readonly DueEdge[], passedMs: number): void {
+  #tellCluster(clusterId: string, cluster: ClusterTransitions, due: readonly DueTransition[], passedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     if (entry === undefined || due.length === 0) return;
-    const byEdge = new Map<EdgeName, DueEdge[]>();
-    for (const one of due) byEdge.set(one.edge, [...(byEdge.get(one.edge) ?? []), one]);
-    for (const edge of byEdge.keys()) cluster.reported(edge, passedMs);
-    for (const edge of edgeNames) {
-      const edges = byEdge.get(edge);
+    const byTransition = new Map<TransitionName, DueTransition[]>();
+    for (const one of due) byTransition.set(one.transition, [...(byTransition.get(one.transition) ?? []), one]);
+    for (const transition of byTransition.keys()) cluster.reported(transition, passedMs);
+    for (const transition of transitionNames) {
+      const transitions = byTransition.get(transition);
       // Unreachable clusters are reported together.
-      if (edges === undefined || edge === 'unreachable') continue;
-      this.#tell(edge, { model, entries: [entry], edges });
+      if (transitions === undefined || transition === 'unreachable') continue;
+      this.#tell(transition, { model, entries: [entry], transitions });
     }
   }
 
   /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
-  #tellUnreadable(due: readonly (readonly [clusterId: string, edge: DueEdge])[], passedMs: number): void {
+  #tellUnreadable(due: readonly (readonly [clusterId: string, edge: DueTransition])[], passedMs: number): void {
     const { model } = this.#options;
     const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
-    const byConnection = new Map<string, { readonly entries: ClusterEntry[]; readonly edges: DueEdge[] }>();
+    const byConnection = new Map<string, { readonly entries: ClusterEntry[]; readonly transitions: DueTransition[] }>();
     for (const [id, cluster] of this.#clusters) {
       const entry = model.clusterEntry(id);
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
-      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('unreachable')[0];
-      if (edge === undefined) continue;
-      if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, edge, passedMs))
+      const transition = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('unreachable')[0];
+      if (transition === undefined) continue;
+      if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, transition, passedMs))
         continue;
-      edge.cell.accept();
+      transition.cell.accept();
       cluster.reported('unreachable', passedMs);
-      const known = byConnection.get(entry.connection.id) ?? { entries: [], edges: [] };
+      const known = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
       known.entries.push(entry);
-      known.edges.push(edge);
+      known.transitions.push(transition);
       byConnection.set(entry.connection.id, known);
     }
     for (const group of byConnection.values()) this.#tell('unreachable', { model, ...group });
   }
 
   /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
-  #tell(edge: EdgeName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueEdge[] = []): void {
+  #tell(transition: TransitionName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
-    const { model, entries, edges } = subject;
-    const isAsReported = ({ alarm, cell }: DueEdge): boolean =>
-      edge === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
+    const { model, entries, transitions } = subject;
+    const isAsReported = ({ alarm, cell }: DueTransition): boolean =>
+      transition === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
     this.#options.tell({
-      kind: edgeRule(edge).kind,
-      edge,
-      text: noticeText(edge, subject),
+      kind: transitionRule(transition).kind,
+      transition,
+      text: noticeText(transition, subject),
       buttons: noticeButtons(subject),
       holds: () =>
         entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
-        [...edges, ...alsoTold].some(isAsReported),
+        [...transitions, ...alsoTold].some(isAsReported),
     });
   }
 }
 
 /** Returns the subject of a transition in a form that is the same for all connections. */
-function subjectOf({ subject, alarm }: DueEdge): string {
+function subjectOf({ subject, alarm }: DueTransition): string {
   return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }

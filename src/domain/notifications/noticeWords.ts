@@ -7,8 +7,8 @@ import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAt } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
-import type { DueEdge } from './clusterEdges.ts';
-import type { EdgeName, NoticeButton } from './noticeKinds.ts';
+import type { DueTransition } from './clusterEdges.ts';
+import type { TransitionName, NoticeButton } from './noticeKinds.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
 
 /** Transitions of one kind that share a notification. */
@@ -16,7 +16,7 @@ export interface NoticeSubject {
   readonly model: FleetModel;
   /** The affected clusters, sorted by name. */
   readonly entries: readonly ClusterEntry[];
-  readonly edges: readonly DueEdge[];
+  readonly transitions: readonly DueTransition[];
   readonly nowMs: number;
 }
 
@@ -24,27 +24,27 @@ export interface NoticeSubject {
 const namedAtMost = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
-export function noticeText(edge: EdgeName, subject: NoticeSubject): string {
-  return linkFree(sentencesOf(edge, subject)).trimEnd();
+export function noticeText(transition: TransitionName, subject: NoticeSubject): string {
+  return linkFree(sentencesOf(transition, subject)).trimEnd();
 }
 
-function sentencesOf(edge: EdgeName, subject: NoticeSubject): string {
-  const { model, entries, edges, nowMs } = subject;
+function sentencesOf(transition: TransitionName, subject: NoticeSubject): string {
+  const { model, entries, transitions, nowMs } = subject;
   const cluster = listText(entries.map((entry) => clusterDisplayName(model, entry)));
-  const [first, ...rest] = edges;
+  const [first, ...rest] = transitions;
   if (first === undefined) return cluster;
   const { alarm } = first;
   const { meaning, nextStep } = alarm;
-  const subjects = listText(edges.flatMap((one) => one.alarm.subject ?? []));
-  if (edge === 'quorumRegained') return regainedText(cluster, subject, first);
-  if (edge === 'nodeFenced')
-    return messages.recoveryFinished({ cluster, nodes: subjects, details: meaningOf(edges) });
-  if (edge === 'disarmedLong') {
+  const subjects = listText(transitions.flatMap((one) => one.alarm.subject ?? []));
+  if (transition === 'quorumRegained') return regainedText(cluster, subject, first);
+  if (transition === 'nodeFenced')
+    return messages.recoveryFinished({ cluster, nodes: subjects, details: meaningOf(transitions) });
+  if (transition === 'disarmedLong') {
     const headline =
       alarm.sinceMs === null ? steadyNews(alarm) : newsWithAge(alarm, formatAge(nowMs - alarm.sinceMs));
     return messages.reminder({ cluster, headline, nextStep });
   }
-  const guests = edges.flatMap((one) => one.alarm.guests.filter(({ id }) => id === one.subject));
+  const guests = transitions.flatMap((one) => one.alarm.guests.filter(({ id }) => id === one.subject));
   if (guests.length > 0 || rest.length === 0) {
     const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : steadyNews(alarm);
     return messages.alarm({ cluster, headline, details: `${meaning} ${nextStep}` });
@@ -53,16 +53,16 @@ function sentencesOf(edge: EdgeName, subject: NoticeSubject): string {
   if (alarm.kind !== 'nodeLost' && alarm.subject !== null)
     return messages.alarm({
       cluster,
-      headline: listText(edges.map((one) => listItem(one.alarm))),
+      headline: listText(transitions.map((one) => listItem(one.alarm))),
       details: nextStep,
     });
-  const count = alarm.kind !== 'nodeLost' ? 0 : edges.reduce((sum, one) => sum + one.alarm.guests.length, 0);
+  const count = alarm.kind !== 'nodeLost' ? 0 : transitions.reduce((sum, one) => sum + one.alarm.guests.length, 0);
   const headline = steadyNews({
     ...alarm,
     subject: subjects === '' ? null : subjects,
     cost: count === 0 ? null : alarmMessages.guestsDown({ count }),
   });
-  return messages.alarm({ cluster, headline, details: `${meaningOf(edges)} ${nextStep}` });
+  return messages.alarm({ cluster, headline, details: `${meaningOf(transitions)} ${nextStep}` });
 }
 
 function guestsHeadline(guests: readonly AlarmGuest[], { what: condition }: Alarm): string {
@@ -79,13 +79,13 @@ function listItem(alarm: Alarm): string {
 }
 
 /** Joins the distinct explanations of several alarms. If any of them affect guests, the others are omitted. */
-function meaningOf(edges: readonly DueEdge[]): string {
-  const costly = edges.filter(({ alarm }) => alarm.guests.length > 0);
-  const reported = (costly.length === 0 ? edges : costly).slice(0, namedAtMost);
+function meaningOf(transitions: readonly DueTransition[]): string {
+  const costly = transitions.filter(({ alarm }) => alarm.guests.length > 0);
+  const reported = (costly.length === 0 ? transitions : costly).slice(0, namedAtMost);
   return [...new Set(reported.map(({ alarm }) => alarm.meaning))].join(' ');
 }
 
-function regainedText(cluster: string, { entries }: NoticeSubject, { cell }: DueEdge): string {
+function regainedText(cluster: string, { entries }: NoticeSubject, { cell }: DueTransition): string {
   const { votes = null, expectedVotes: expected = null, margin = null } = entries[0]?.record.quorum ?? {};
   const regained =
     votes === null || expected === null
@@ -108,13 +108,13 @@ function listText(names: readonly string[]): string {
  * Returns the buttons of a notification: the cluster's HA status, and an action if it covers a single alarm. The
  * caller adds the mute button.
  */
-export function noticeButtons({ model, entries, edges }: NoticeSubject): readonly NoticeButton[] {
+export function noticeButtons({ model, entries, transitions }: NoticeSubject): readonly NoticeButton[] {
   const [entry] = entries;
   const status: readonly NoticeButton[] =
     entry === undefined
       ? []
       : [{ label: messages.openHaStatus(), command: 'proxbox.cluster.openHaStatus', argument: entry.id }];
-  const [first, ...rest] = edges;
+  const [first, ...rest] = transitions;
   if (first === undefined) return status;
   const guest =
     rest.length === 0 && first.subject.startsWith('guest:') ? model.guest(first.subject) : undefined;
@@ -124,7 +124,7 @@ export function noticeButtons({ model, entries, edges }: NoticeSubject): readonl
       ...status,
     ];
   const help = first.alarm.actions.flatMap(({ label, action }) => buttonOf(label, action));
-  return rest.length === 0 || first.edge === 'unreachable' ? [...status, ...help.slice(0, 1)] : status;
+  return rest.length === 0 || first.transition === 'unreachable' ? [...status, ...help.slice(0, 1)] : status;
 }
 
 function buttonOf(label: string, action: PageAction): NoticeButton[] {

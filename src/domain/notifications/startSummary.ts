@@ -46,7 +46,7 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
     );
     tell({
       kind: 'start',
-      edge: 'start',
+      transition: 'start',
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
       buttons: [
         {

@@ -12,7 +12,7 @@ import { showUntil } from '../messages.ts';
  * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
  */
 export async function showNotice(logger: Logger, notice: Notice): Promise<void> {
-  const { edge, kind, text, buttons } = notice;
+  const { transition: edge, kind, text, buttons } = notice;
   logger.info('Notification', { edge, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),

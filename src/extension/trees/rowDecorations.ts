@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Tone, tones } from '../../contract/stateView.ts';
-import type { EdgeLetter } from '../../ui/text/rowWords.ts';
+import type { BadgeLetter } from '../../ui/text/rowWords.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
 /** Severity badges at the right edge of tree rows, implemented as file decorations. */
@@ -8,11 +8,11 @@ import { extensionMessages } from '../extensionMessages.ts';
 const scheme = 'proxbox-row';
 
 /** Returns a URI that encodes a row's badge. A new badge gives a new URI, so no change event is needed. */
-export function rowUri(rowId: string, edge: EdgeLetter, tone: Tone): vscode.Uri {
-  return vscode.Uri.from({ scheme, path: `/${encodeURIComponent(rowId)}`, query: `${edge}${tone}` });
+export function rowUri(rowId: string, letter: BadgeLetter, tone: Tone): vscode.Uri {
+  return vscode.Uri.from({ scheme, path: `/${encodeURIComponent(rowId)}`, query: `${letter}${tone}` });
 }
 
-const edgeWords: Readonly<Record<EdgeLetter, string>> = {
+const edgeWords: Readonly<Record<BadgeLetter, string>> = {
   E: extensionMessages.badgeCritical(),
   W: extensionMessages.badgeWarning(),
   S: extensionMessages.badgeStale(),
@@ -24,15 +24,15 @@ export function registerRowDecorations(): vscode.Disposable {
   return vscode.window.registerFileDecorationProvider({
     provideFileDecoration(uri) {
       if (uri.scheme !== scheme) return undefined;
-      const edge = uri.query.slice(0, 1);
+      const letter = uri.query.slice(0, 1);
       const tone = tones.find((candidate) => candidate === uri.query.slice(1));
-      if (!isEdgeLetter(edge)) return undefined;
+      if (!isBadgeLetter(letter)) return undefined;
       const color = tone === 'fail' ? new vscode.ThemeColor('list.errorForeground') : undefined;
-      return { badge: edge, tooltip: edgeWords[edge], ...(color === undefined ? {} : { color }) };
+      return { badge: letter, tooltip: edgeWords[letter], ...(color === undefined ? {} : { color }) };
     },
   });
 }
 
-function isEdgeLetter(text: string): text is EdgeLetter {
+function isBadgeLetter(text: string): text is BadgeLetter {
   return Object.hasOwn(edgeWords, text);
 }

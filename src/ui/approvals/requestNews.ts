@@ -46,7 +46,7 @@ export class RequestNews {
     if (before === undefined || before.actor !== me.actor) return [];
     const tell = (text: string, request: DeletionRequest): Notice => ({
       kind: 'deletion',
-      edge: 'deletion',
+      transition: 'deletion',
       text: linkFree(text),
       buttons: [
         {

@@ -24,10 +24,10 @@ export const toneWords: Readonly<Record<Tone, string>> = {
 };
 
 /** The badge at the right edge of a row, which stays visible when the description is truncated. */
-export type EdgeLetter = 'E' | 'W' | 'S' | '?';
+export type BadgeLetter = 'E' | 'W' | 'S' | '?';
 
 /** Returns the badge for a tone: error, warning, stale or unknown. */
-export function edgeLetter(tone: Tone, isMemory: boolean): EdgeLetter | null {
+export function badgeLetter(tone: Tone, isMemory: boolean): BadgeLetter | null {
   switch (tone) {
     case 'fail':
       return 'E';

@@ -2,7 +2,7 @@ import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, steadyNews } from '../../domain/alarms/alarmText.ts';
 import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { edgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
+import { badgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberPlace, memberRow } from './memberRows.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -44,7 +44,7 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
       description,
       icon: alarm.icon,
       tone: alarm.tone,
-      edge: edgeLetter(alarm.tone, false),
+      badgeLetter: badgeLetter(alarm.tone, false),
       accessibleLabel: spoken([row.label, description, toneWords[alarm.tone]]),
     },
   };

@@ -268,7 +268,7 @@ function sameRow(a: TreeRow, b: TreeRow): boolean {
     a.description === b.description &&
     a.icon === b.icon &&
     a.tone === b.tone &&
-    a.edge === b.edge &&
+    a.badgeLetter === b.badgeLetter &&
     a.contextValue === b.contextValue &&
     a.collapsible === b.collapsible &&
     a.accessibleLabel === b.accessibleLabel &&

@@ -1,7 +1,7 @@
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { EdgeLetter } from '../text/rowWords.ts';
+import type { BadgeLetter } from '../text/rowWords.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 
 /** The public types of the Clusters tree. */
@@ -15,7 +15,7 @@ export interface TreeRow {
   /** The codicon id, or `null` for no icon. */
   readonly icon: string | null;
   readonly tone: Tone;
-  readonly edge: EdgeLetter | null;
+  readonly badgeLetter: BadgeLetter | null;
   /**
    * The kind followed by tags for menu conditions: `node+lost`, `ha+error`, `guest+managed`. `!start` marks an
    * operation that does not apply, and `!off_start` one that is currently disabled.

@@ -1,5 +1,5 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { edgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
+import { badgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
@@ -47,7 +47,7 @@ export function toRow(parts: RowParts): TreeRow {
     description: describe('text'),
     icon: parts.icon,
     tone: parts.tone,
-    edge: edgeLetter(parts.tone, parts.isMemory),
+    badgeLetter: badgeLetter(parts.tone, parts.isMemory),
     contextValue: parts.contextValue,
     collapsible: parts.collapsible,
     accessibleLabel: spoken([

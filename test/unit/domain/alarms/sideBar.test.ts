@@ -141,14 +141,14 @@ describe('alarms in the side bar', () => {
     const tree = createFleetTree(bench.model, bench.clock);
     const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
     assert.deepEqual(
-      nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
+      nodes.map((row) => `${row?.badgeLetter} ${row?.description.split(' · ')[0]}`),
       [nodeStateMessages.inMinority, nodeStateMessages.unreachable, nodeStateMessages.unreachable].map(
         (label) => `E ${label()}`,
       ),
     );
     const branch = tree.row('cat:c0.prod/nodes');
     assert.deepEqual(
-      [branch?.description, branch?.edge],
+      [branch?.description, branch?.badgeLetter],
       [`3 · 2 ${rollUpCategory({ shortLabel: nodeStateMessages.unreachable() })}`, 'E'],
     );
     tree.dispose();

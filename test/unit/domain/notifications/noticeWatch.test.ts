@@ -167,7 +167,7 @@ describe('quorum notifications', () => {
     bench.connections.c0?.setState({ kind: 'live', via: 'stream', intervalMs: 5_000 });
     bench.change(lostQuorum);
     await bench.pass(minute);
-    assert.equal(bench.reported()[0]?.edge, 'quorumLost');
+    assert.equal(bench.reported()[0]?.transition, 'quorumLost');
   });
 
   it('report a recent loss of quorum while other lists are failing', async () => {
@@ -176,7 +176,7 @@ describe('quorum notifications', () => {
     bench.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
     await bench.clock.advance(3_000);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['quorumLost'],
     );
   });
@@ -212,13 +212,13 @@ describe('quorum notifications', () => {
       await bench.pass(30_000);
     }
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['quorumLost', 'quorumRegained'],
     );
     bench.change(lostQuorum);
     await bench.pass(10 * minute);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['quorumLost'],
     );
   });
@@ -326,7 +326,7 @@ describe('notifications about spare votes and the quorum device', () => {
     bench.change({ quorum: { device: { ...device, state: 'unknown' } } });
     await bench.pass(minute);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['marginGone'],
     );
   });
@@ -423,7 +423,7 @@ describe('node notifications', () => {
     bench.change(fourVotes, { nodes: [lost(bench.clock.now(), kept)] });
     await bench.pass(minute);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['nodeLost'],
     );
     bench.change({}, { nodes: [lost(bench.clock.now(), { ...kept, haState: 'fence' })] });
@@ -437,7 +437,7 @@ describe('node notifications', () => {
     );
     await bench.pass(minute);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['nodeFenced'],
     );
   });
@@ -462,7 +462,7 @@ describe('node notifications', () => {
     await bench.pass(4 * minute);
     assert.deepEqual(bench.texts(), []);
     await bench.pass(2 * minute);
-    assert.equal(bench.reported()[0]?.edge, 'nodeLost');
+    assert.equal(bench.reported()[0]?.transition, 'nodeLost');
   });
 
   it('are not sent for a brief outage or for the return of a node', async () => {

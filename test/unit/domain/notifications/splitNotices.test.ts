@@ -24,7 +24,7 @@ async function openSplit() {
     /** The watchdog resets the node, which then no longer reports its quorum status. */
     reset: () => bench.change({ quorum: { state: 'quorate', views: [] } }),
     heal: () => bench.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
-    transitions: () => bench.reported().map(({ edge }) => edge),
+    transitions: () => bench.reported().map(({ transition: edge }) => edge),
   };
 }
 
@@ -43,7 +43,7 @@ describe('network partition notifications', () => {
       await bench.pass(15 * minute);
       const notices = bench.reported();
       assert.deepEqual(
-        notices.map((notice) => notice.edge),
+        notices.map((notice) => notice.transition),
         [edge],
       );
       assert.match(notices[0]?.text ?? '', foresight);
@@ -64,7 +64,7 @@ describe('network partition notifications', () => {
       await bench.pass(minute);
       const notices = bench.reported();
       assert.deepEqual(
-        notices.map(({ edge }) => edge),
+        notices.map(({ transition: edge }) => edge),
         edges,
       );
       for (const { text } of notices) assert.match(text, foresight);
@@ -97,7 +97,7 @@ describe('network partition notifications', () => {
     bench.lose();
     await bench.pass(minute);
     const [notice, ...none] = bench.reported();
-    assert.deepEqual([notice?.edge, none], ['nodeLost', []]);
+    assert.deepEqual([notice?.transition, none], ['nodeLost', []]);
     assert.match(notice?.text ?? '', /pve4/);
     bench.close();
   });
@@ -110,7 +110,7 @@ describe('network partition notifications', () => {
     bench.lose();
     await bench.pass(15 * minute);
     assert.deepEqual(
-      bench.reported().map(({ edge }) => edge),
+      bench.reported().map(({ transition: edge }) => edge),
       ['nodeLost', 'splitView'],
     );
     bench.close();
@@ -124,7 +124,7 @@ describe('network partition notifications', () => {
     bench.split();
     bench.lose();
     await bench.pass(minute);
-    assert.deepEqual([minority?.holds(), bench.reported().map(({ edge }) => edge)], [false, ['splitView']]);
+    assert.deepEqual([minority?.holds(), bench.reported().map(({ transition: edge }) => edge)], [false, ['splitView']]);
     bench.heal();
     await bench.pass(minute);
     assert.deepEqual(bench.transitions(), ['quorumRegained']);

@@ -191,7 +191,7 @@ describe('clusters tree', () => {
       `103 guest-103 | ${facts(guestStateMessages.running(), 'pve1', notHaManaged)}`,
     ]);
     assert.deepEqual(
-      rows.filter(({ edge }) => edge !== null),
+      rows.filter(({ badgeLetter: edge }) => edge !== null),
       [],
     );
     assert.deepEqual([...new Set(rows.slice(1).map(({ tone }) => tone))], ['calm']);
@@ -220,7 +220,7 @@ describe('clusters tree', () => {
       markdownText(recoveryMessages.calculating({ count: 1 })),
     );
     const link = rows.find(({ id }) => id === 'attention:demo.prod/ha/vm:102');
-    assert.deepEqual([link?.edge, link?.icon], ['E', 'error']);
+    assert.deepEqual([link?.badgeLetter, link?.icon], ['E', 'error']);
     assert.match(link?.contextValue ?? '', /^ha\+error\b/);
     assert.deepEqual(link?.open, { kind: 'guest', guestId: 'guest:demo.prod/102' });
     assert.deepEqual(bench.tree.badge, {
@@ -338,7 +338,7 @@ describe('clusters tree', () => {
         treeMessages.accessibleCluster({ cluster: 'prod' }),
       ].join(', '),
     );
-    assert.deepEqual([row?.tone, row?.edge, row?.contextValue], ['warn', 'W', 'node']);
+    assert.deepEqual([row?.tone, row?.badgeLetter, row?.contextValue], ['warn', 'W', 'node']);
     assert.equal(
       rows[0]?.description,
       facts(headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }), quorateLabel()),
@@ -364,7 +364,7 @@ describe('clusters tree', () => {
       votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
     });
     assert.deepEqual(
-      [cluster?.description, cluster?.edge],
+      [cluster?.description, cluster?.badgeLetter],
       [
         facts(
           headline(noQuorum, { impact: alarmMessages.guestsAtRisk({ count: 3 }) }),
@@ -379,7 +379,7 @@ describe('clusters tree', () => {
         description,
         messagePattern(id.startsWith('cat:') ? treeMessages.lastKnown : stateMessages.lastKnown),
       );
-    assert.ok(rows.every(({ edge }) => edge === 'S'));
+    assert.ok(rows.every(({ badgeLetter: edge }) => edge === 'S'));
   });
 
   it('keeps the rows of an unreachable cluster and shows their age', async () => {
@@ -391,7 +391,7 @@ describe('clusters tree', () => {
       cluster?.description,
       facts(headline(connectivityAlarmMessages.noData(), { age: '2m', impact: guestsUnknown }), wasQuorate),
     );
-    assert.equal(cluster?.edge, 'E');
+    assert.equal(cluster?.badgeLetter, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assertStartsWith(bench.tree.message, `prod: ${connectivityAlarmMessages.noDataExplanation()}`);
     assert.deepEqual(bench.tree.badge, {
@@ -463,7 +463,7 @@ describe('clusters tree', () => {
     });
     const row = tree.row('cluster:demo.prod');
     assert.deepEqual(
-      [row?.description, row?.edge],
+      [row?.description, row?.badgeLetter],
       [
         facts(
           headline(connectivityAlarmMessages.unreachable(), { age: '<1m' }),
@@ -548,7 +548,7 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod', 'connection:dr-site']);
     const row = bench.tree.row('connection:dr-site');
     assert.deepEqual(
-      [row?.description, row?.edge, row?.icon],
+      [row?.description, row?.badgeLetter, row?.icon],
       [facts(failureStateMessages.keyRejected(), treeMessages.connection()), 'E', 'key'],
     );
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
@@ -619,7 +619,7 @@ describe('clusters tree', () => {
       facts(headline(failureStateMessages.keyRejected(), { impact: guestsUnknown }), wasQuorate),
     );
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
-    assert.equal(row?.edge, 'E');
+    assert.equal(row?.badgeLetter, 'E');
     assert.equal(unfold(bench.tree).length, before);
   });
 
