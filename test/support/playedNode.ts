@@ -31,12 +31,12 @@ export class PlayedNode {
 
   #answer(url: string, reply: http.ServerResponse): void {
     const path = url.replace('/api2/json', '').replace(/\?.*/, '');
-    const fate = this.death?.(path) ?? 'usual';
-    if (fate === 'silent') return;
+    const outcome = this.death?.(path) ?? 'usual';
+    if (outcome === 'silent') return;
     const data = this.#lists()[path];
     const [status, reason] =
-      fate !== 'usual'
-        ? [fate, 'Connection refused']
+      outcome !== 'usual'
+        ? [outcome, 'Connection refused']
         : data instanceof HttpFailure
           ? [data.httpStatus ?? 500, data.message]
           : data === undefined

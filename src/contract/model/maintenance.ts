@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { fatedResourceSchema, targetNodeSchema } from './whatIf.ts';
+import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
 /** A guest that stays on the node and stops when the node is powered off. */
 export const stayingGuestSchema = z.object({
@@ -62,7 +62,7 @@ export const maintenanceReadinessSchema = z.object({
     })
     .catch({ votesBefore: null, votesAfter: null, neededVotes: null, marginAfter: null, holds: null }),
   /** The HA resources that are affected. `from` is a different node for those that move because of a rule. */
-  resources: lenientRows(fatedResourceSchema),
+  resources: lenientRows(resourceOutcomeSchema),
   /** Running guests that stay and stop with the node. */
   staying: lenientRows(stayingGuestSchema),
   targets: lenientRows(targetNodeSchema),

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
 /** The predicted outcome for one HA resource. */
-export const fatedResourceSchema = z.object({
+export const resourceOutcomeSchema = z.object({
   /** `vm:101`. */
   sid: z.string(),
   name: lenientText,
@@ -24,7 +24,7 @@ export const fatedResourceSchema = z.object({
   /** The reason for the outcome, as a sentence. */
   why: lenientText,
 });
-export type FatedResource = z.infer<typeof fatedResourceSchema>;
+export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 
 /** A remaining node with its predicted load. Incoming guests count with their full memory and their current CPU usage. */
 export const targetNodeSchema = z.object({
@@ -60,7 +60,7 @@ export const whatIfSchema = z.object({
   /** Nodes that self-fence because they lose quorum. */
   resets: lenientRows(z.object({ node: z.string(), atS: lenientNumber })),
   /** The affected HA resources. */
-  resources: lenientRows(fatedResourceSchema),
+  resources: lenientRows(resourceOutcomeSchema),
   /** The number of unaffected HA resources. */
   staying: lenientNumber,
   /** Running guests that will stay down because HA does not manage them. */

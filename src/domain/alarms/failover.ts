@@ -41,12 +41,12 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   if (model.lastKnown(entry.id) !== null || isDeclared(node)) return null;
   const { state } = entry.record.fencing;
   if (state === 'disarmed' || state === 'disarming') return null;
-  const fates = model.lossFates(entry.id)?.fates;
+  const outcomes = model.recoveryPrediction(entry.id)?.outcomes;
   const resources = [...model.index(entry.id).resourcesOn(node.name)].filter((id) => {
     const resource = model.resource(id);
     // There is no countdown for a guest that no other node can take.
-    const fate = fates?.get(resource?.sid ?? '')?.fate;
-    return resource !== undefined && restartsElsewhere(resource) && fate !== 'stuck' && fate !== 'fails';
+    const outcome = outcomes?.get(resource?.sid ?? '')?.fate;
+    return resource !== undefined && restartsElsewhere(resource) && outcome !== 'stuck' && outcome !== 'fails';
   }).length;
   const seen = model.lossOf(nodeId);
   if (resources === 0 || seen === undefined) return null;

@@ -1,13 +1,13 @@
 import { clockText } from '../../base/clockText.ts';
 import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 
 /** The status of the guests and HA resources on an offline node. */
 export interface LossFacts {
   /** The predicted outcomes of its HA resources; `null` until the prediction is available. */
-  readonly fates: readonly FatedResource[] | null;
+  readonly outcomes: readonly ResourceOutcome[] | null;
   /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
   readonly managed: ReadonlyMap<string, { readonly name: string; readonly detailedName: string }>;
   /** The failing storages that hold their disks; `null` if there are none. */
@@ -45,11 +45,11 @@ function describeMovedGuests({ moved: { all, running, starting } }: LossFacts): 
 }
 
 function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
-  const { fates, managed } = facts;
+  const { outcomes, managed } = facts;
   if (managed.size === 0) return [];
-  if (fates === null) return [messages.calculating({ count: managed.size })];
-  const recovering = fates.filter(({ fate }) => fate === 'recovers');
-  const blocked = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
+  if (outcomes === null) return [messages.calculating({ count: managed.size })];
+  const recovering = outcomes.filter(({ fate }) => fate === 'recovers');
+  const blocked = outcomes.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
   const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
   const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
     predicted.has(sid) ? [] : [detailedName],
@@ -81,7 +81,7 @@ function describeRestarts(
   return [format({ ...guests, time: clockText(recoveryAtMs) }), ...caveat];
 }
 
-function describeBlockedGuest({ name, sid, fate, why }: FatedResource): string {
+function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string {
   const format =
     fate === 'unknown' ? messages.uncertain : fate === 'waits' ? messages.waiting : messages.notRecoverable;
   return plainText(format({ name: name ?? sid, reason: why ?? '' }).trimEnd(), 220);

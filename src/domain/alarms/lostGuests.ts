@@ -46,12 +46,12 @@ export function lostGuests({ source, entry }: ClusterScene, names: readonly stri
       { name: nameText(one.name ?? one.sid), detailedName: nameWithBlockingState(one) },
     ]),
   );
-  const fates = source.lossFates(entry.id)?.fates;
+  const outcomes = source.recoveryPrediction(entry.id)?.outcomes;
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
   return {
     down: [...left, ...starting].sort(byNumber),
     isWaiting: resources.some(restartsElsewhere),
-    fates: fates === undefined ? null : [...fates.values()].filter(({ sid }) => managed.has(sid)),
+    outcomes: outcomes === undefined ? null : [...outcomes.values()].filter(({ sid }) => managed.has(sid)),
     managed,
     failingStorages: storagesText(
       { source, entry },

@@ -75,7 +75,7 @@ function whileShuttingDown(
 function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
   const lost = lostGuests(scene, [node.name]);
   const { icon, nextStep } = plannedOffline(mode, null);
-  const isStranded = lost.fates?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+  const isStranded = lost.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
   const names = firstNames(
     lost.down.map(({ name }) => name),
     maxNames,
@@ -92,7 +92,7 @@ function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: 
         : lossSentence(lost, scene.nowMs),
     nextStep: nextStep ?? '',
     guests: lost.down,
-    namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.fates !== null,
+    namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.outcomes !== null,
     actions: [verbButton('wake_node', [id])],
   };
 }

@@ -24,7 +24,7 @@ import { parseConsoleId, toConsoleId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { Judgement, MemberKind } from '../model/judgement.ts';
-import type { LossFates } from '../model/lossFates.ts';
+import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxNote } from '../model/netboxNote.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
@@ -149,20 +149,20 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
    * Returns the predicted outcomes for the nodes that are offline now; `undefined` if there are none or the
    * prediction is pending.
    */
-  lossFates(clusterId: string): LossFates | undefined {
+  recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
     const lost = this.lostNodes(clusterId);
-    const reported = this.#notes.lossFates(clusterId);
+    const reported = this.#notes.recoveryPrediction(clusterId);
     return reported !== undefined && reported.lost.join('\n') === lost.join('\n') ? reported : undefined;
   }
 
   /** Stores the predicted outcomes for the offline nodes; `null` if no node is offline. */
-  setLossFates(clusterId: string, reported: LossFates | null): void {
+  setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    const before = this.#notes.lossFates(clusterId);
-    if (!this.#notes.noteLossFates(clusterId, reported)) return;
+    const before = this.#notes.recoveryPrediction(clusterId);
+    if (!this.#notes.setRecoveryPrediction(clusterId, reported)) return;
     const touched = new Touched();
-    for (const fates of [before?.fates, reported?.fates])
-      for (const sid of fates?.keys() ?? []) touched.others.add(this.resourceId(clusterId, sid));
+    for (const outcomes of [before?.outcomes, reported?.outcomes])
+      for (const sid of outcomes?.keys() ?? []) touched.others.add(this.resourceId(clusterId, sid));
     const change = newChange();
     change.changed.add(clusterId);
     this.#indexer.reevaluate(touched, change);

@@ -4,7 +4,7 @@ import type { Finding } from '../../ha/checks/finding.ts';
 import { lastKnownState } from '../states/states.ts';
 import { type Survival, withUnknownBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
-import type { LossFates } from './lossFates.ts';
+import type { RecoveryPrediction } from './lossFates.ts';
 import type { NetBoxNote } from './netboxNote.ts';
 import type { Rights } from './rights.ts';
 
@@ -19,7 +19,7 @@ export class BackgroundNotes {
     { readonly reported: readonly Finding[]; readonly asOf: LastKnownReason }
   >();
   readonly #drains = new Map<string, DrainProgress>();
-  readonly #lossFates = new Map<string, LossFates>();
+  readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
   readonly #netbox = new Map<string, NetBoxNote>();
   readonly #rights = new Map<string, Rights>();
 
@@ -62,17 +62,17 @@ export class BackgroundNotes {
     return true;
   }
 
-  lossFates(clusterId: string): LossFates | undefined {
-    return this.#lossFates.get(clusterId);
+  recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
+    return this.#recoveryPredictions.get(clusterId);
   }
 
   /** Stores the predicted outcomes for a cluster's offline nodes, and returns whether they changed. */
-  noteLossFates(clusterId: string, reported: LossFates | null): boolean {
-    const text = (fates: LossFates | null | undefined): string =>
-      fates == null ? '' : JSON.stringify([fates.lost, ...fates.fates.values()]);
-    if (text(this.#lossFates.get(clusterId)) === text(reported)) return false;
-    if (reported === null) this.#lossFates.delete(clusterId);
-    else this.#lossFates.set(clusterId, reported);
+  setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): boolean {
+    const text = (prediction: RecoveryPrediction | null | undefined): string =>
+      prediction == null ? '' : JSON.stringify([prediction.lost, ...prediction.outcomes.values()]);
+    if (text(this.#recoveryPredictions.get(clusterId)) === text(reported)) return false;
+    if (reported === null) this.#recoveryPredictions.delete(clusterId);
+    else this.#recoveryPredictions.set(clusterId, reported);
     return true;
   }
 
@@ -137,7 +137,7 @@ export class BackgroundNotes {
     this.#survival.delete(id);
     this.#findings.delete(id);
     this.#drains.delete(id);
-    this.#lossFates.delete(id);
+    this.#recoveryPredictions.delete(id);
     this.#netbox.delete(id);
     this.#rights.delete(id);
   }

@@ -3,7 +3,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ShutdownMode } from '../states/nodeStates.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
 import type { ConnectedRecords } from './connectedRecords.ts';
-import type { LossFates } from './lossFates.ts';
+import type { RecoveryPrediction } from './lossFates.ts';
 
 /** The part of the fleet model that health evaluation reads: the records and their relationships. */
 export interface JoinedRecords extends ConnectedRecords {
@@ -13,5 +13,5 @@ export interface JoinedRecords extends ConnectedRecords {
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null;
   guestOf(resourceId: string): Guest | undefined;
   resourceIdOf(guestId: string): string | undefined;
-  lossFates(clusterId: string): LossFates | undefined;
+  recoveryPrediction(clusterId: string): RecoveryPrediction | undefined;
 }

@@ -1,9 +1,9 @@
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 
 /** The predicted outcomes of the HA resources on a cluster's offline nodes. */
-export interface LossFates {
+export interface RecoveryPrediction {
   /** The names of the offline nodes, sorted. */
   readonly lost: readonly string[];
   /** The resources that were on those nodes, by sid (`vm:101`). */
-  readonly fates: ReadonlyMap<string, FatedResource>;
+  readonly outcomes: ReadonlyMap<string, ResourceOutcome>;
 }

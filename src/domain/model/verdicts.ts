@@ -72,14 +72,14 @@ export function verdictOn(
   if (id.startsWith('ha:')) {
     const resource = record as HaResource;
     const nodeLost = model.isLost(clusterId, resource.node);
-    const fate = nodeLost ? model.lossFates(clusterId)?.fates.get(resource.sid) : undefined;
+    const outcome = nodeLost ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid) : undefined;
     return judgeResource(resource, {
       nowMs,
       clockOffsetMs: offsetOf(model, id),
       nodeLost,
       nodeShutdown: model.shutdownOf(clusterId, resource.node),
       standstill: standstillOf(model.guestOf(id)),
-      whyStuck: fate?.fate === 'stuck' ? fate.why : null,
+      whyStuck: outcome?.fate === 'stuck' ? outcome.why : null,
     });
   }
   if (id.startsWith('guest:')) {

@@ -5,7 +5,7 @@ import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
-import type { LossFates } from '../model/lossFates.ts';
+import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { nodesToLose, survivalState } from '../states/survival.ts';
 import { DecidingRecords } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
@@ -21,10 +21,10 @@ const settleMs = 2_000;
 const restPerWork = 5;
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
-function fatesNow(picture: ClusterPicture, lost: readonly string[]): LossFates | null {
+function predictRecovery(picture: ClusterPicture, lost: readonly string[]): RecoveryPrediction | null {
   if (lost.length === 0) return null;
-  const fated = whatIf(picture, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
-  return { lost, fates: new Map(fated.map((one) => [one.sid, one])) };
+  const outcomes = whatIf(picture, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
+  return { lost, outcomes: new Map(outcomes.map((one) => [one.sid, one])) };
 }
 
 /**
@@ -61,7 +61,7 @@ export class SurvivalWatch implements Disposable {
 
   #settle(clusterId: string): void {
     const isUrgent =
-      this.#model.lostNodes(clusterId).length > 0 && this.#model.lossFates(clusterId) === undefined;
+      this.#model.lostNodes(clusterId).length > 0 && this.#model.recoveryPrediction(clusterId) === undefined;
     if (isUrgent) {
       this.#steps.get(clusterId)?.dispose();
       this.#next(clusterId, 0, () => this.#look(clusterId), true);
@@ -83,7 +83,7 @@ export class SurvivalWatch implements Disposable {
     }
     this.#records.note(clusterId);
     this.#model.setDrains(clusterId, drainsOf(picture));
-    this.#model.setLossFates(clusterId, fatesNow(picture, this.#model.lostNodes(clusterId)));
+    this.#model.setRecoveryPrediction(clusterId, predictRecovery(picture, this.#model.lostNodes(clusterId)));
     if (picture.cluster.mode === 'cluster') this.#foresee(clusterId, picture);
     else this.#finish(clusterId, () => this.#model.setSurvival(clusterId, null));
   }

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
@@ -147,7 +147,7 @@ function shortOfMemoryState(tight: readonly { readonly without: string; readonly
 }
 
 /** Names a resource that would stay down, followed by the reason. */
-function strandedWords({ sid, name, why }: FatedResource): string {
+function strandedWords({ sid, name, why }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${why === null ? '' : `: ${why}`}`, 200);
 }
 

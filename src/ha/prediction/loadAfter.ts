@@ -1,7 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { FatedResource, TargetNode } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** The total load of the guests that move to a node. A value is NaN if an input was not reported. */
@@ -24,10 +24,10 @@ export function targetsAfter(
   nodes: readonly ClusterNode[],
   guestOf: (sid: string) => Guest | undefined,
   gone: ReadonlySet<string>,
-  fates: readonly FatedResource[],
+  outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
   const arriving = new Map<string, Arrivals>();
-  for (const { sid, to, fate } of fates) {
+  for (const { sid, to, fate } of outcomes) {
     if (to === null || fate === 'fails' || fate === 'takenOver') continue;
     const guest = guestOf(sid);
     const { count, memoryBytes, cores } = arriving.get(to) ?? nothing;
@@ -38,7 +38,7 @@ export function targetsAfter(
     });
   }
   // A resource without a known target could move to any node.
-  const isOpen = fates.some(({ fate, to }) => fate === 'unknown' && to === null);
+  const isOpen = outcomes.some(({ fate, to }) => fate === 'unknown' && to === null);
   return nodes
     .filter(({ name, online }) => online === true && !gone.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { MaintenanceReadiness, StayingGuest } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { quorumMargin } from '../quorumMargin.ts';
@@ -37,12 +37,12 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
     ...guestCaveats(picture.guests.filter((guest) => guest.node === node)),
   ];
   const ties = new TiedGuests(picture);
-  const { fates, isAtRest, leftOut } = fatesOf(picture, node, ties);
+  const { outcomes, isAtRest, leftOut } = outcomesOf(picture, node, ties);
   if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(picture, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...nodeChoiceCaveats(picture), ...startUnknowns(fates, ties)];
-  const affected = fates.filter(({ fate }) => fate !== 'stays');
+  const unknowns = [...gaps, ...nodeChoiceCaveats(picture), ...startUnknowns(outcomes, ties)];
+  const affected = outcomes.filter(({ fate }) => fate !== 'stays');
   const facts = {
     cluster: picture.cluster.key,
     node,
@@ -51,11 +51,11 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
     drain: drainProgress(picture, node),
     quorum: { ...quorum, marginAfter: marginWithout(picture, node, quorum) },
     resources: affected,
-    staying: stayingGuests(picture, node, fates),
-    targets: targetsAfter(picture.nodes, ties.guestOf, new Set([node]), fates),
+    staying: stayingGuests(picture, node, outcomes),
+    targets: targetsAfter(picture.nodes, ties.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
       ? []
-      : brokenRules(picture, fates, leftOut),
+      : brokenRules(picture, outcomes, leftOut),
   };
   return { ...facts, ...readinessAnswer(facts, picture, gaps.length === 0) };
 }
@@ -69,12 +69,12 @@ function nodeCaveats({ nodes, cluster }: ClusterPicture, name: string): string[]
 }
 
 /** Returns the outcome for every HA resource, ordered by ID. */
-function fatesOf(
+function outcomesOf(
   picture: ClusterPicture,
   node: string,
   ties: TiedGuests,
 ): {
-  readonly fates: readonly FatedResource[];
+  readonly outcomes: readonly ResourceOutcome[];
   readonly isAtRest: boolean;
   readonly leftOut: ReadonlySet<string>;
 } {
@@ -82,7 +82,7 @@ function fatesOf(
   const obstacle = drainObstacle(picture, node);
   if (obstacle !== null)
     return {
-      fates: ordered.map((resource) => held(resource, node, obstacle)),
+      outcomes: ordered.map((resource) => held(resource, node, obstacle)),
       isAtRest: true,
       leftOut: new Set(),
     };
@@ -91,7 +91,7 @@ function fatesOf(
   return {
     isAtRest,
     leftOut,
-    fates: ordered.map((resource): FatedResource => {
+    outcomes: ordered.map((resource): ResourceOutcome => {
       const { sid, name, node: from } = resource;
       const head = { sid, name, from, to: null };
       const isHere = from === node;
@@ -115,7 +115,7 @@ function fatesOf(
       if (!isHere && round.reported.failbackUnreported.has(sid))
         return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
       const why = isHere ? howItMoves(resource) : readinessMessages.movesForRules();
-      const moving: FatedResource = { ...head, fate: 'moves', to, why };
+      const moving: ResourceOutcome = { ...head, fate: 'moves', to, why };
       return isUnderway(resource) ? moving : moveThere(moving, to, ties, isHere ? 'stuck' : 'stays');
     }),
   };
@@ -148,7 +148,7 @@ function held(
   resource: HaResource,
   node: string,
   { fate, why }: { readonly fate: 'waits' | 'unknown'; readonly why: string },
-): FatedResource {
+): ResourceOutcome {
   const { sid, name, node: from } = resource;
   return (from === node || from === null) && keepsBusy(resource) !== false
     ? { sid, name, from, fate, to: null, why }
@@ -190,16 +190,16 @@ function whyLeftAlone(resource: HaResource): string {
 function stayingGuests(
   { guests, nodes }: ClusterPicture,
   node: string,
-  fates: readonly FatedResource[],
+  outcomes: readonly ResourceOutcome[],
 ): StayingGuest[] {
   // The guests of an offline node have already stopped.
   if (nodes.find(({ name }) => name === node)?.online === false) return [];
-  const fated = new Map(fates.map((fate) => [fate.sid, fate]));
+  const outcomeBySid = new Map(outcomes.map((fate) => [fate.sid, fate]));
   return guests
     .filter((guest) => guest.node === node && runs(guest))
     .flatMap((guest): StayingGuest[] => {
       const sid = sidOf(guest);
-      const own = fated.get(sid);
+      const own = outcomeBySid.get(sid);
       const head = { sid, name: guest.name };
       if (own !== undefined) return own.fate === 'stays' ? [{ ...head, why: own.why }] : [];
       if (guest.haManaged === 'notManaged') return [{ ...head, why: readinessMessages.notManaged() }];

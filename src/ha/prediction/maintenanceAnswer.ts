@@ -1,5 +1,5 @@
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
@@ -24,7 +24,7 @@ export function readinessAnswer(
   const blocks: string[] = [];
   const unclear: string[] = [];
   const cautions: string[] = [];
-  const fated = (fate: FatedResource['fate']): readonly FatedResource[] =>
+  const withOutcome = (fate: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
     resources.filter((resource) => resource.fate === fate);
 
   if (quorum.holds === false)
@@ -39,9 +39,9 @@ export function readinessAnswer(
               needed: quorum.neededVotes ?? '?',
             }),
     );
-  for (const { sid, why } of fated('stuck'))
+  for (const { sid, why } of withOutcome('stuck'))
     blocks.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
-  const waiting = fated('waits');
+  const waiting = withOutcome('waits');
   if (waiting.length > 0)
     blocks.push(
       readinessMessages.resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.why ?? '' }).trim(),
@@ -51,7 +51,7 @@ export function readinessAnswer(
   if (drain.state === 'lost') blocks.push(readinessMessages.offlineBeforeDrained({ node }));
 
   if (quorum.holds === null) unclear.push(predictionMessages.quorumUnknown());
-  const unknown = fated('unknown');
+  const unknown = withOutcome('unknown');
   if (unknown.length > 0)
     unclear.push(
       readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.why ?? '' }).trim(),
@@ -60,7 +60,7 @@ export function readinessAnswer(
   if (staying.length > 0) cautions.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
   // A guest that is already migrating is locked by that migration.
   const underway = new Set(haResources.filter(isUnderway).map(({ sid }) => sid));
-  const toMove = new Set(fated('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
+  const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
       cautions.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));

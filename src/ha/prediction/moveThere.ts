@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { TiedGuests } from '../ties/tiedGuests.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
@@ -10,20 +10,20 @@ import { predictionMessages } from './predictionMessages.ts';
  * @param blocked the outcome to report for a resource that cannot move.
  */
 export function moveThere(
-  fated: FatedResource,
+  outcome: ResourceOutcome,
   to: string,
   ties: TiedGuests,
   blocked: 'stays' | 'stuck',
-): FatedResource {
-  const { can, why, notes } = ties.move(fated.sid, to);
-  if (can === true) return { ...fated, to, why: sentences(fated.why, notes) };
+): ResourceOutcome {
+  const { can, why, notes } = ties.move(outcome.sid, to);
+  if (can === true) return { ...outcome, to, why: sentences(outcome.why, notes) };
   const said = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: why,
   });
   return can === null
-    ? { ...fated, fate: 'unknown', to, why: said }
-    : { ...fated, fate: blocked, to: null, why: said };
+    ? { ...outcome, fate: 'unknown', to, why: said }
+    : { ...outcome, fate: blocked, to: null, why: said };
 }
 
 /** Appends notes to a reason. Returns `null` if both are empty. */

@@ -1,5 +1,5 @@
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
@@ -12,7 +12,7 @@ import { playRounds } from './settle.ts';
 /** The placement after recovery, with the final simulated round. */
 export interface PlacedAnew {
   /** Ordered by ID. Resources that are not listed stay on their nodes. */
-  readonly fates: readonly FatedResource[];
+  readonly outcomes: readonly ResourceOutcome[];
   readonly round: ForeseenRound;
   /** Sentences that describe timing effects that could change the placement. */
   readonly caveats: readonly string[];
@@ -48,10 +48,10 @@ export function placeAll(
   const caveatIf = (isSo: boolean, text: string): string[] => (isSo ? [text] : []);
   return {
     round,
-    fates: picture.resources
+    outcomes: picture.resources
       .filter(({ sid }) => restless.has(sid) || services.records[sid] === undefined)
       .sort((a, b) => byCodeUnit(a.sid, b.sid))
-      .map((resource) => fateOf(resource, { picture, round, lost, isPlacedAnew: placed.has(resource.sid) })),
+      .map((resource) => outcomeOf(resource, { picture, round, lost, isPlacedAnew: placed.has(resource.sid) })),
     caveats: [
       ...caveatIf(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
       ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
@@ -94,7 +94,7 @@ interface After {
   readonly isPlacedAnew: boolean;
 }
 
-function fateOf(resource: HaResource, { picture, round, lost, isPlacedAnew }: After): FatedResource {
+function outcomeOf(resource: HaResource, { picture, round, lost, isPlacedAnew }: After): ResourceOutcome {
   const { sid, name, node } = resource;
   const head = { sid, name, from: node, to: null };
   const record = round.records[sid];

@@ -1,4 +1,4 @@
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
 import { type ClusterPicture, wantedNodes } from './clusterPicture.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
@@ -46,12 +46,12 @@ export function whyStuck(picture: ClusterPicture, sid: string, { usable, reporte
  */
 export function brokenRules(
   picture: ClusterPicture,
-  fates: readonly FatedResource[],
+  outcomes: readonly ResourceOutcome[],
   leftOut: ReadonlySet<string>,
 ): string[] {
   if (picture.rules.length === 0) return [];
   const places = new Map(picture.resources.map(({ sid, node }) => [sid, node]));
-  for (const { sid, from, to, fate } of fates)
+  for (const { sid, from, to, fate } of outcomes)
     places.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
   return picture.rules.flatMap((rule) => {
     if (rule.disabled !== false || leftOut.has(rule.name)) return [];

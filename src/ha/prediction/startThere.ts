@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { TiedGuests } from '../ties/tiedGuests.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 import { moveThere, sentences } from './moveThere.ts';
@@ -12,26 +12,26 @@ import { predictionMessages } from './predictionMessages.ts';
  * failed start.
  */
 export function startThere(
-  { fates, round }: Pick<PlacedAnew, 'fates' | 'round'>,
+  { outcomes, round }: Pick<PlacedAnew, 'outcomes' | 'round'>,
   ties: TiedGuests,
-): FatedResource[] {
-  return fates.map((fated) => {
-    const { fate, to } = fated;
-    if (to === null) return fated;
-    if (fate === 'moves') return moveThere(fated, to, ties, 'stays');
-    return fate === 'recovers' ? started(fated, to, round, ties) : fated;
+): ResourceOutcome[] {
+  return outcomes.map((outcome) => {
+    const { fate, to } = outcome;
+    if (to === null) return outcome;
+    if (fate === 'moves') return moveThere(outcome, to, ties, 'stays');
+    return fate === 'recovers' ? started(outcome, to, round, ties) : outcome;
   });
 }
 
-function started(fated: FatedResource, first: string, round: ForeseenRound, ties: TiedGuests): FatedResource {
-  const { sid } = fated;
+function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, ties: TiedGuests): ResourceOutcome {
+  const { sid } = outcome;
   const failed: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
   let to = first;
   let before = '';
   for (;;) {
     const { can, why, notes } = ties.start(sid, to);
-    if (can === true) return { ...fated, to, why: sentences(before, notes) };
+    if (can === true) return { ...outcome, to, why: sentences(before, notes) };
     const isUncertain = can === null;
     const said = joinSentences(
       before,
@@ -41,10 +41,10 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
       }),
     );
     const record = round.records[sid];
-    if (isUncertain || record === undefined) return { ...fated, to, fate: 'unknown', why: said };
+    if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: said };
     if (round.reported.relocationsUnreported.has(sid))
       return {
-        ...fated,
+        ...outcome,
         to,
         fate: 'unknown',
         why: joinSentences(said, predictionMessages.relocationLimitMissing()),
@@ -52,7 +52,7 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
     failed.push(to);
     round.set(sid, { ...record, failed_nodes: [...failed] });
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
-    if (next === null || next === to) return { ...fated, to, fate: 'fails', why: said };
+    if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: said };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
     before = predictionMessages.firstStartFails({ node: to, reason: why });
     to = next;
@@ -60,8 +60,8 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
 }
 
 /** Returns caveats that count the resources whose start cannot be predicted. */
-export function startUnknowns(fates: readonly FatedResource[], ties: TiedGuests): string[] {
-  const unsure = fates.filter(({ fate, to }) => fate === 'unknown' && to !== null);
+export function startUnknowns(outcomes: readonly ResourceOutcome[], ties: TiedGuests): string[] {
+  const unsure = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
   const unread = unsure.filter(({ sid }) => !ties.isRead(sid)).length;
   return [
     ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),

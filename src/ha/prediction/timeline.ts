@@ -1,4 +1,4 @@
-import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface TimelineInput {
   /** Names of the nodes that self-fence without quorum. */
   readonly resets: readonly string[];
   readonly isDisarmed: boolean;
-  readonly fates: readonly FatedResource[];
+  readonly outcomes: readonly ResourceOutcome[];
 }
 
 /**
@@ -35,7 +35,7 @@ export function timelineOf({
   isMasterLost,
   resets,
   isDisarmed,
-  fates,
+  outcomes,
 }: TimelineInput): WhatIf['timeline'] {
   const dying = lost.filter((name) => !off.includes(name));
   const start = [
@@ -62,7 +62,7 @@ export function timelineOf({
     ];
   if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
   const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
-  const placed = fates.filter(({ from, fate }) => isPlacedAnew.has(fate) && lost.includes(from ?? ''));
+  const placed = outcomes.filter(({ from, fate }) => isPlacedAnew.has(fate) && lost.includes(from ?? ''));
   // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
@@ -86,7 +86,7 @@ function nodeParams(names: readonly string[]): { nodes: string; count: number } 
   return { nodes: names.join(', '), count: names.length };
 }
 /** The outcomes of resources that HA tries to recover from a failed node. */
-const isPlacedAnew: ReadonlySet<FatedResource['fate']> = new Set([
+const isPlacedAnew: ReadonlySet<ResourceOutcome['fate']> = new Set([
   'recovers',
   'takenOver',
   'fails',
@@ -95,7 +95,7 @@ const isPlacedAnew: ReadonlySet<FatedResource['fate']> = new Set([
 ]);
 
 interface Ending {
-  readonly isSo: (fated: FatedResource) => boolean;
+  readonly isSo: (outcome: ResourceOutcome) => boolean;
   readonly format: (params: { count: number }) => string;
 }
 

@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
@@ -89,9 +89,9 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
     unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.unsure].join(', ') }));
   const placed = quorum.holds === true && !isDisarmed ? placeAll(picture, services, gone) : null;
   const down = new Set([...gone, ...(loss?.resets ?? [])]);
-  const fates = (
+  const outcomes = (
     placed !== null
-      ? startThere({ ...placed, fates: placed.fates.map((fated) => asFarAsReported(fated, read)) }, ties)
+      ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, ties)
       : picture.resources.map((resource) =>
           loss !== null
             ? withoutQuorum(resource, gone, loss)
@@ -100,9 +100,9 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
               : whileDisarmed(resource, gone),
         )
   )
-    .map((fated) => stopsWithNode(fated, down, read))
+    .map((outcome) => stopsWithNode(outcome, down, read))
     .filter(({ fate }) => fate !== 'stays');
-  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(fates, ties));
+  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(outcomes, ties));
   return {
     cluster: picture.cluster.key,
     lost,
@@ -110,13 +110,13 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
     unknowns,
     quorum,
     resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceS })),
-    resources: fates,
-    staying: picture.resources.length - fates.length,
+    resources: outcomes,
+    staying: picture.resources.length - outcomes.length,
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
-    targets: targetsAfter(picture.nodes, ties.guestOf, down, fates),
-    brokenRules: quorum.holds === true ? brokenRules(picture, fates, services.leftOut) : [],
+    targets: targetsAfter(picture.nodes, ties.guestOf, down, outcomes),
+    brokenRules: quorum.holds === true ? brokenRules(picture, outcomes, services.leftOut) : [],
     timeline: timelineOf({
       lost,
       off: picture.nodes.flatMap(({ name, online }) => (gone.has(name) && online === false ? [name] : [])),
@@ -124,7 +124,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
       isMasterLost: gone.has(picture.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],
       isDisarmed,
-      fates,
+      outcomes,
     }),
   };
 }
@@ -143,24 +143,24 @@ function whyUnclear(picture: ClusterPicture, { unclear }: ReportedServices): (si
  * Marks an outcome as unknown if its target depends on missing data. `stuck` is kept, because it is still a useful
  * warning.
  */
-function asFarAsReported(fated: FatedResource, read: Read): FatedResource {
-  if (fated.fate === 'stays' || fated.fate === 'stuck') return fated;
-  const why = read.whyUnclear(fated.sid);
-  return why === null ? fated : { ...fated, fate: 'unknown', to: null, why };
+function asFarAsReported(outcome: ResourceOutcome, read: Read): ResourceOutcome {
+  if (outcome.fate === 'stays' || outcome.fate === 'stuck') return outcome;
+  const why = read.whyUnclear(outcome.sid);
+  return why === null ? outcome : { ...outcome, fate: 'unknown', to: null, why };
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
-function stopsWithNode(fated: FatedResource, down: ReadonlySet<string>, read: Read): FatedResource {
+function stopsWithNode(outcome: ResourceOutcome, down: ReadonlySet<string>, read: Read): ResourceOutcome {
   const why =
-    fated.fate === 'stays' && down.has(fated.from ?? '') ? read.leftAlone.get(fated.sid) : undefined;
-  return why === undefined ? fated : { ...fated, fate: 'down', why };
+    outcome.fate === 'stays' && down.has(outcome.from ?? '') ? read.leftAlone.get(outcome.sid) : undefined;
+  return why === undefined ? outcome : { ...outcome, fate: 'down', why };
 }
 
-function unforeseen({ sid, name, node }: HaResource): FatedResource {
+function unforeseen({ sid, name, node }: HaResource): ResourceOutcome {
   return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
 }
 
-function whileDisarmed(resource: HaResource, gone: ReadonlySet<string>): FatedResource {
+function whileDisarmed(resource: HaResource, gone: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
   if (node === null || !gone.has(node) || isToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };

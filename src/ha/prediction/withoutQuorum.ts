@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { FatedResource } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import { isToRun, keepsBusy } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -55,7 +55,7 @@ export function withoutQuorum(
   resource: HaResource,
   lost: ReadonlySet<string>,
   { resets, unsure }: QuorumLoss,
-): FatedResource {
+): ResourceOutcome {
   const { sid, name, node } = resource;
   const head = { sid, name, from: node, to: null };
   const runs = isToRun(resource);

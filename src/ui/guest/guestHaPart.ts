@@ -14,7 +14,7 @@ import { lastKnownState, notReportedState } from '../../domain/states/states.ts'
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { resourceWords } from '../haStatus/resourceWords.ts';
-import { fateSentence } from '../prediction/fateSentence.ts';
+import { failoverOutlook } from '../prediction/fateSentence.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { ofProxmox, whyNotListed } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -46,7 +46,7 @@ export function guestHaPart(
   if (resource !== null) {
     return {
       managed: 'yes',
-      sentence: managedSentence(resource, where, isMemory, fateSentence(model, clusterId, resource)),
+      sentence: managedSentence(resource, where, isMemory, failoverOutlook(model, clusterId, resource)),
       facts: resourceFacts(facts, resource, isMemory),
       clusterPage,
     };
@@ -104,7 +104,7 @@ function incompleteReason(context: ClusterContext | undefined): string | null {
     : (unreadParts(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function managedSentence(resource: HaResource, cluster: string, isMemory: boolean, fate: string): string {
+function managedSentence(resource: HaResource, cluster: string, isMemory: boolean, prediction: string): string {
   const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
   const management = isMemory
     ? guestPageMessages.wasManagedBy({ cluster })
@@ -117,7 +117,7 @@ function managedSentence(resource: HaResource, cluster: string, isMemory: boolea
     case 'stopped':
       return joinSentences(management, guestPageMessages.requestedStopped({ node }));
     default:
-      return joinSentences(management, fate);
+      return joinSentences(management, prediction);
   }
 }
 

@@ -7,11 +7,11 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { fateCounts } from './fateCounts.ts';
-import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
+import { outcomeCounts } from './fateCounts.ts';
+import type { ForesightAnswer, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import {
   cellsByNode,
-  fatedRow,
+  outcomeRow,
   loadText,
   type NodeCells,
   targetState,
@@ -31,14 +31,14 @@ export function failureAnswer(
 ): ForesightAnswer {
   const foreseen = whatIf(picture, lost);
   const down = downRows(foreseen, picture);
-  const cells = cellsByNode(picture, new Map(foreseen.resources.map((fated) => [fated.sid, fated])), down);
+  const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), down);
   const nodes = [...picture.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(lost, plainText(name, 60)),
     verdict: verdictText(foreseen),
     reasons: foreseen.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
     columns: nodes.map(({ name: node }) => columnOf(node, picture, foreseen, cells.get(node))),
-    fates: worstFirst([...foreseen.resources.map(fatedRow), ...down]),
+    outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...down]),
     timeline: foreseen.timeline.map(({ atS, text }) =>
       atS === 0
         ? plainText(text, 200)
@@ -53,7 +53,7 @@ export function failureAnswer(
 
 /** Summarizes a prediction: quorum first, then the outcomes of the guests, then how reliable it is. */
 function verdictText({ quorum, resources, unmanaged, isExact }: WhatIf): string {
-  const outcomes = fateCounts(resources, [
+  const outcomes = outcomeCounts(resources, [
     ['recovers', predictionPageMessages.resourcesRecover],
     ['takenOver', predictionPageMessages.resourcesReassigned],
     ['moves', predictionPageMessages.resourcesMoveByRule],
@@ -115,7 +115,7 @@ function columnOf(
 }
 
 /** Returns the rows for guests on failed nodes that HA does not manage. */
-function downRows({ unmanaged }: WhatIf, { resources }: ClusterPicture): GuestFate[] {
+function downRows({ unmanaged }: WhatIf, { resources }: ClusterPicture): GuestOutcome[] {
   // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {

@@ -25,20 +25,20 @@ const offlineNodeFormats: typeof onlineNodeFormats = {
  * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
  * predictions are marked as such.
  */
-export function fateSentence(model: FleetModel, clusterId: string | null, resource: HaResource): string {
+export function failoverOutlook(model: FleetModel, clusterId: string | null, resource: HaResource): string {
   const picture = clusterId === null ? null : pictureNow(model, clusterId);
   const { node } = resource;
   if (picture === null || node === null) return placementViewMessages.failoverUnknown();
   const foreseen = whatIf(picture, [node]);
-  const fated = foreseen.resources.find(({ sid }) => sid === resource.sid);
+  const predicted = foreseen.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
-  const why = plainText(fated?.why ?? '', 200);
+  const why = plainText(predicted?.why ?? '', 200);
   const isLost = clusterId !== null && model.lossOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isLost ? offlineNodeFormats : onlineNodeFormats;
-  switch (fated?.fate) {
+  switch (predicted?.fate) {
     case 'recovers': {
       const format = foreseen.isExact ? formats.restart : formats.probableRestart;
-      const target = plainText(fated.to ?? placementViewMessages.anotherNode(), 60);
+      const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
       return joinSentences(format({ node: name, target }), why);
     }
     case 'stuck':

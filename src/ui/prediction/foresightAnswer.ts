@@ -24,7 +24,7 @@ export interface NodeColumn {
 }
 
 /** The predicted outcome for one guest. */
-export interface GuestFate {
+export interface GuestOutcome {
   readonly id: string;
   readonly label: string;
   readonly from: string;
@@ -43,7 +43,7 @@ export interface ForesightAnswer {
   readonly reasons: readonly string[];
   /** The cluster's nodes, sorted by name. */
   readonly columns: readonly NodeColumn[];
-  readonly fates: readonly GuestFate[];
+  readonly outcomes: readonly GuestOutcome[];
   readonly timeline: readonly string[];
   /** Unknowns and violated rules, one sentence each. */
   readonly notes: readonly string[];

@@ -138,7 +138,7 @@ function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
 /** Lays out a prediction: the summary, then each guest's outcome, then the diagram. */
 export function foresightContent(
   { nodes, mode }: Pick<ForesightQuestion, 'nodes' | 'mode'>,
-  { subtitle, verdict, reasons, columns, fates, timeline, notes }: ForesightAnswer,
+  { subtitle, verdict, reasons, columns, outcomes, timeline, notes }: ForesightAnswer,
   freshness: StateView,
 ): PageContent {
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
@@ -169,7 +169,7 @@ export function foresightContent(
       section(
         'fates',
         predictionPageMessages.affectedGuests(),
-        fates.length === 0
+        outcomes.length === 0
           ? text(predictionPageMessages.noGuestsAffected())
           : {
               kind: 'list',
@@ -181,7 +181,7 @@ export function foresightContent(
                 { title: predictionPageMessages.outcome() },
                 { title: commonMessages.reason() },
               ],
-              rows: fates.map(({ label, from, to, state, why }) => ({
+              rows: outcomes.map(({ label, from, to, state, why }) => ({
                 cells: [label, from, to, [{ state }], why],
               })),
             },

@@ -6,11 +6,11 @@ import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { drainSentence } from './drainWords.ts';
-import { fateCounts } from './fateCounts.ts';
-import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
+import { outcomeCounts } from './fateCounts.ts';
+import type { ForesightAnswer, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import {
   cellsByNode,
-  fatedRow,
+  outcomeRow,
   loadText,
   type NodeCells,
   targetState,
@@ -27,7 +27,7 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
 export function maintenanceAnswer(picture: ClusterPicture, name: string, node: string): ForesightAnswer {
   const foreseen = maintenanceReadiness(picture, node);
   const staying = stayingRows(foreseen);
-  const cells = cellsByNode(picture, new Map(foreseen.resources.map((fated) => [fated.sid, fated])), staying);
+  const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), staying);
   const names = picture.nodes.map((member) => member.name).sort(compareNatural);
   return {
     subtitle: predictionPageMessages.maintenanceSubtitle({
@@ -37,7 +37,7 @@ export function maintenanceAnswer(picture: ClusterPicture, name: string, node: s
     verdict: maintenanceVerdict(foreseen),
     reasons: foreseen.reasons.map((reason) => plainText(reason, 300)),
     columns: names.map((member) => columnOf(member, picture, foreseen, cells.get(member))),
-    fates: worstFirst([...foreseen.resources.map(fatedRow), ...staying]),
+    outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...staying]),
     timeline: [],
     notes: [...foreseen.unknowns, ...foreseen.brokenRules].map((text) => plainText(text, 200)),
   };
@@ -78,7 +78,7 @@ function answerSentence({ answer, node, drain }: MaintenanceReadiness): string {
 }
 
 function movesSentence({ resources, staying }: MaintenanceReadiness): string {
-  const outcomes = fateCounts(resources, [
+  const outcomes = outcomeCounts(resources, [
     ['moves', predictionPageMessages.resourcesMove],
     ['stuck', predictionPageMessages.resourcesStuck],
     ['waits', predictionPageMessages.resourcesCannotMove],
@@ -164,7 +164,7 @@ function leavingState({ state }: DrainProgress): StateView {
 }
 
 /** Returns the rows for running guests that HA will not move, and that will stop when the node is powered off. */
-function stayingRows({ staying, node }: MaintenanceReadiness): GuestFate[] {
+function stayingRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
   return staying.map(({ sid, name, why }) => {
     const reason = plainText(why ?? '', 200);
     return {

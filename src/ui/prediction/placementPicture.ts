@@ -1,12 +1,12 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { FatedResource, TargetNode } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import type { GuestCell, GuestFate, NodeColumn } from './foresightAnswer.ts';
+import type { GuestCell, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 
 /** Builds the before-and-after diagram and the guest rows of the What If and Maintenance pages. */
@@ -15,17 +15,17 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
 const mostCells = 80;
 
 /** Returns the predicted outcome for an HA resource as a state. */
-function fateState(fated: FatedResource | undefined): StateView {
-  if (fated === undefined)
+function outcomeState(predicted: ResourceOutcome | undefined): StateView {
+  if (predicted === undefined)
     return stateView(
       predictionPageMessages.guestUnchanged,
       'calm',
       'circle-outline',
       predictionPageMessages.guestUnchangedExplanation(),
     );
-  const why = plainText(fated.why ?? '', 200);
-  const node = plainText(fated.to ?? '?', 60);
-  switch (fated.fate) {
+  const why = plainText(predicted.why ?? '', 200);
+  const node = plainText(predicted.to ?? '?', 60);
+  switch (predicted.fate) {
     case 'recovers':
       return stateView(
         predictionPageMessages.guestRecovers.message({ node }),
@@ -37,7 +37,7 @@ function fateState(fated: FatedResource | undefined): StateView {
       return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', why);
     case 'moves':
       return stateView(
-        fated.to === null
+        predicted.to === null
           ? predictionPageMessages.guestMovingNow
           : predictionPageMessages.guestMoves.message({ node }),
         'busy',
@@ -69,8 +69,8 @@ export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
  */
 export function cellsByNode(
   { resources }: ClusterPicture,
-  fates: ReadonlyMap<string, FatedResource>,
-  down: readonly GuestFate[] = [],
+  outcomes: ReadonlyMap<string, ResourceOutcome>,
+  down: readonly GuestOutcome[] = [],
 ): ReadonlyMap<string, NodeCells> {
   const nodes = new Map<string, { before: Drawn[]; after: Drawn[] }>();
   const draw = (node: string | null, side: 'before' | 'after', drawn: Drawn): void => {
@@ -82,15 +82,15 @@ export function cellsByNode(
   const isDown = new Set(down.map(({ id }) => id));
   for (const { sid, name, node, configured } of resources) {
     if (configured === false || isDown.has(sid)) continue;
-    const fated = fates.get(sid);
+    const predicted = outcomes.get(sid);
     const cell = (): GuestCell => ({
       id: sid,
       label: `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim(),
-      state: fateState(fated),
+      state: outcomeState(predicted),
     });
-    const drawn = { isAffected: fated !== undefined, cell };
+    const drawn = { isAffected: predicted !== undefined, cell };
     draw(node, 'before', drawn);
-    draw(fated === undefined ? node : (fated.to ?? fated.from), 'after', drawn);
+    draw(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', drawn);
   }
   for (const { id, label, from, state } of down)
     for (const side of ['before', 'after'] as const)
@@ -124,21 +124,21 @@ function fitting(cells: readonly Drawn[]): GuestCell[] {
 }
 
 /** Returns the table row for a resource's predicted outcome. */
-export function fatedRow(fated: FatedResource): GuestFate {
-  const state = fateState(fated);
+export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
+  const state = outcomeState(predicted);
   return {
-    id: fated.sid,
-    label: `${fated.sid} ${plainText(fated.name ?? '', 60)}`.trim(),
-    from: fated.from ?? commonMessages.notReported(),
-    to: fated.to ?? commonMessages.none(),
+    id: predicted.sid,
+    label: `${predicted.sid} ${plainText(predicted.name ?? '', 60)}`.trim(),
+    from: predicted.from ?? commonMessages.notReported(),
+    to: predicted.to ?? commonMessages.none(),
     state,
     why: state.explanation,
   };
 }
 
 /** Sorts rows so that those that need attention come first, then by id. */
-export function worstFirst(rows: readonly GuestFate[]): GuestFate[] {
-  const rank = ({ state }: GuestFate): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
+export function worstFirst(rows: readonly GuestOutcome[]): GuestOutcome[] {
+  const rank = ({ state }: GuestOutcome): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
   return [...rows].sort((a, b) => rank(b) - rank(a) || compareNatural(a.id, b.id));
 }
 

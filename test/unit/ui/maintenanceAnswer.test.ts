@@ -65,7 +65,7 @@ describe('the maintenance report', () => {
     assert.doesNotMatch(shown.verdict, /ha-manager/);
     assert.doesNotMatch(shown.verdict, messagePattern(predictionPageMessages.howToStart));
     assert.deepEqual(
-      shown.fates.map(({ id, state }) => [id, state.label]),
+      shown.outcomes.map(({ id, state }) => [id, state.label]),
       [
         ['vm:104', predictionPageMessages.guestStuck()],
         ['vm:200', predictionPageMessages.guestShutDown()],
@@ -128,6 +128,6 @@ describe('the maintenance report', () => {
 
   it('removes control characters from names', () => {
     const shown = page({ resources: [service(103, 'pve3', { name: '<b>\u202eevil</b>\nx' })] });
-    assert.doesNotMatch(JSON.stringify(shown.fates), /\u202e|\\n/);
+    assert.doesNotMatch(JSON.stringify(shown.outcomes), /\u202e|\\n/);
   });
 });
