@@ -38,7 +38,7 @@ import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
-import { practiseForesight } from './serve/practiseForesight.ts';
+import { warmUpPrediction } from './serve/practiseForesight.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
@@ -190,7 +190,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
-  const practice = practiseForesight(collector, clock);
+  const practice = warmUpPrediction(collector, clock);
   writeSide?.intent.keeper.start();
   netboxKeeper?.start();
   return {

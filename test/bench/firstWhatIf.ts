@@ -1,5 +1,5 @@
 // Prints how many milliseconds the first question about a large cluster takes in a process that has just read it.
-import { practiseForesight } from '../../src/aggregator/serve/practiseForesight.ts';
+import { warmUpPrediction } from '../../src/aggregator/serve/practiseForesight.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../src/contract/model/fleet.ts';
@@ -12,7 +12,7 @@ const head = { schemaVersion: 1, epoch: 'bench', seq: 1, serverTimeMs: 0, aggreg
 const records = (): FleetSnapshot =>
   structuredClone({ ...head, ...emptyRecords(), ...lists, clusters: [cluster] }) as FleetSnapshot;
 const changed = new Emitter<FleetDelta>();
-practiseForesight({ onDidChange: changed.event, records }, systemClock);
+warmUpPrediction({ onDidChange: changed.event, records }, systemClock);
 changed.fire({ ...head, upserted: records(), removed: [] });
 setTimeout(() => {
   const start = performance.now();

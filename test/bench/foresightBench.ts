@@ -14,7 +14,7 @@ function firstInProcess(): number {
 }
 
 /** Foresight over a large cluster: one node lost, and each node lost in turn. */
-export async function measureForesight(): Promise<Figure[]> {
+export async function measurePredictions(): Promise<Figure[]> {
   const names = nodeNames;
   const picture = largePicture('basic');
   const byLoad = largePicture('static');

@@ -10,7 +10,7 @@ import { measureFailover } from './failoverBench.ts';
 import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
 import { measureFleetSize } from './fleetSizeBench.ts';
-import { measureForesight } from './foresightBench.ts';
+import { measurePredictions } from './foresightBench.ts';
 import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
 import { measureLimits } from './limitsBench.ts';
@@ -29,7 +29,7 @@ const measures = {
   limits: measureLimits,
   netbox: measureNetBox,
   ha: measureHaEngine,
-  foresight: measureForesight,
+  foresight: measurePredictions,
   findings: measureFindings,
   console: measureConsole,
   alarms: measureAlarms,

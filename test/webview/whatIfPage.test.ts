@@ -4,7 +4,7 @@ import { stateView } from '../../src/domain/states/states.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
 import { failureAnswer } from '../../src/ui/prediction/failureAnswer.ts';
-import { foresightContent } from '../../src/ui/prediction/foresightPage.ts';
+import { predictionContent } from '../../src/ui/prediction/foresightPage.ts';
 import { maintenanceAnswer } from '../../src/ui/prediction/maintenanceAnswer.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
@@ -47,7 +47,7 @@ describe('what-if page in a browser', function () {
   const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
   const post = (nodes: readonly string[]) =>
     shown.show(
-      foresightContent({ nodes, mode: 'failure' }, failureAnswer(picture, 'prod', nodes), freshness),
+      predictionContent({ nodes, mode: 'failure' }, failureAnswer(picture, 'prod', nodes), freshness),
       Date.now(),
     );
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
@@ -113,7 +113,7 @@ describe('what-if page in a browser', function () {
   it('shows the maintenance readiness of a node with its blockers', async () => {
     const postMaintenance = (node: string) =>
       shown.show(
-        foresightContent(
+        predictionContent(
           { nodes: [node], mode: 'maintenance' },
           maintenanceAnswer(picture, 'prod', node),
           freshness,

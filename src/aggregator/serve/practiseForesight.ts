@@ -19,7 +19,7 @@ const questions = 10;
  * Warms up the JIT compiler with a few small predictions on the first large cluster, one per event loop turn. Without
  * this, the first prediction for thousands of HA resources takes several times longer than later ones.
  */
-export function practiseForesight(
+export function warmUpPrediction(
   collector: Pick<FleetCollector, 'onDidChange' | 'records'>,
   clock: Clock,
   runWhatIf: typeof whatIf = whatIf,

@@ -65,9 +65,9 @@ interface Loss {
  *
  * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
  */
-export function survivalState(foresights: readonly WhatIf[], gaps: readonly string[]): Survival {
-  if (foresights.length === 0) return unknown(messages.noNodeOnline());
-  const losses = foresights.flatMap((foreseen): Loss[] => {
+export function survivalState(predictions: readonly WhatIf[], gaps: readonly string[]): Survival {
+  if (predictions.length === 0) return unknown(messages.noNodeOnline());
+  const losses = predictions.flatMap((foreseen): Loss[] => {
     const node = plainText(foreseen.lost[0] ?? '', 40);
     if (foreseen.quorum.holds === false) return [{ node, stuck: null, failing: 0, stranded: [] }];
     const failing = foreseen.resources.filter(({ fate }) => fate === 'fails' || fate === 'down').length;
@@ -81,7 +81,7 @@ export function survivalState(foresights: readonly WhatIf[], gaps: readonly stri
     (a, b) => (b.stuck ?? Number.POSITIVE_INFINITY) - (a.stuck ?? Number.POSITIVE_INFINITY),
   );
   // While the cluster has quorum, a resource waits only if HA is disarmed.
-  const isDisarmed = foresights.some(
+  const isDisarmed = predictions.some(
     ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate }) => fate === 'waits'),
   );
   if (isDisarmed && worst?.stuck !== null) return disarmed;
@@ -96,18 +96,18 @@ export function survivalState(foresights: readonly WhatIf[], gaps: readonly stri
     );
     return withBadge(state, lossBadge(worst, losses.length - 1), worst.stranded);
   }
-  const unreported = foresights.find(
+  const unreported = predictions.find(
     ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate }) => fate === 'unknown'),
   );
   if (unreported !== undefined || gaps.length > 0) {
-    const reason = gaps[0] ?? unsureOf(foresights) ?? unreported?.unknowns[0] ?? messages.missingInput();
+    const reason = gaps[0] ?? unsureOf(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
     return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
-  const tight = foresights.flatMap(({ lost, targets }) =>
+  const tight = predictions.flatMap(({ lost, targets }) =>
     targets.filter(isShortOfMemory).map(({ node }) => ({ without: plainText(lost[0] ?? '', 40), node })),
   );
   if (tight.length > 0) return shortOfMemoryState(tight);
-  if (foresights.every((foreseen) => foreseen.isExact))
+  if (predictions.every((foreseen) => foreseen.isExact))
     return {
       ...withBadge(
         stateView(messages.tolerated, 'ok', 'pass', messages.toleratedExplanation()),
@@ -116,7 +116,7 @@ export function survivalState(foresights: readonly WhatIf[], gaps: readonly stri
       shortBadge: messages.toleratedShortBadge(),
     };
   const explanation = messages.probablyToleratedExplanation({
-    caveat: plainText(foresights[0]?.unknowns[0] ?? '', 200),
+    caveat: plainText(predictions[0]?.unknowns[0] ?? '', 200),
   });
   return {
     ...withBadge(
@@ -172,8 +172,8 @@ function lossBadge({ node, stuck: count }: Loss, others: number): string {
 }
 
 /** Describes the guests that may not be able to start on another node; `null` if there are none. */
-function unsureOf(foresights: readonly WhatIf[]): string | null {
-  const unsure = foresights.flatMap(({ resources }) =>
+function unsureOf(predictions: readonly WhatIf[]): string | null {
+  const unsure = predictions.flatMap(({ resources }) =>
     resources.filter(({ fate, to }) => fate === 'unknown' && to !== null),
   );
   const [first] = unsure;

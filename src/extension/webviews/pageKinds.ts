@@ -59,6 +59,6 @@ export const pageKinds = {
     (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
   'proxbox.tasks': async (): Promise<OpenPage> => (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
   'proxbox.whatIf': async (): Promise<OpenPage> =>
-    (await import('../../ui/prediction/foresightPage.ts')).openForesightPage,
+    (await import('../../ui/prediction/foresightPage.ts')).openPredictionPage,
 };
 export type PageType = keyof typeof pageKinds;

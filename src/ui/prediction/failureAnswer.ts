@@ -8,7 +8,7 @@ import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { outcomeCounts } from './fateCounts.ts';
-import type { ForesightAnswer, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
+import type { PredictionReport, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import {
   cellsByNode,
   outcomeRow,
@@ -28,7 +28,7 @@ export function failureAnswer(
   picture: ClusterPicture,
   name: string,
   lost: readonly string[],
-): ForesightAnswer {
+): PredictionReport {
   const foreseen = whatIf(picture, lost);
   const down = downRows(foreseen, picture);
   const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), down);

@@ -34,7 +34,7 @@ export interface GuestOutcome {
 }
 
 /** The predicted effects of a node failure or of taking a node out of service. */
-export interface ForesightAnswer {
+export interface PredictionReport {
   /** "pve3 fails in prod". */
   readonly subtitle: string;
   /** A summary of the prediction. */

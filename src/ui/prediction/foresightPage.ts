@@ -13,7 +13,7 @@ import { pageText } from '../pages/pageText.ts';
 import { parseQuestion } from '../pages/question.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { failureAnswer } from './failureAnswer.ts';
-import type { ForesightAnswer } from './foresightAnswer.ts';
+import type { PredictionReport } from './foresightAnswer.ts';
 import { maintenanceAnswer } from './maintenanceAnswer.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 
@@ -21,7 +21,7 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
 const renewMs = 1_000;
 
 /** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
-export interface ForesightQuestion {
+export interface PredictionParams {
   readonly clusterId: string;
   readonly nodes: readonly string[];
   readonly mode: 'failure' | 'maintenance';
@@ -33,24 +33,24 @@ const questionSchema = z.union([
 ]);
 
 /** Returns the key that identifies the page for a scenario. */
-export function aboutForesight({ clusterId, nodes, mode }: ForesightQuestion): string {
+export function predictionPageKey({ clusterId, nodes, mode }: PredictionParams): string {
   return JSON.stringify([clusterId, nodes, mode]);
 }
 
 /** Opens the What If or Maintenance page. It recalculates its prediction whenever the cluster changes. */
-export function openForesightPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
+export function openPredictionPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   const question = parseQuestion(about, questionSchema);
   if (question === null) return null;
   const [clusterId, nodes, mode = 'failure'] = question;
-  return new ForesightPage({ clusterId, nodes, mode }, surroundings);
+  return new PredictionPage({ clusterId, nodes, mode }, surroundings);
 }
 
-class ForesightPage extends BasePage implements ConsolePage {
-  #question: ForesightQuestion;
+class PredictionPage extends BasePage implements ConsolePage {
+  #question: PredictionParams;
   readonly #surroundings: PageSurroundings;
   #due: Disposable | null = null;
 
-  constructor(question: ForesightQuestion, surroundings: PageSurroundings) {
+  constructor(question: PredictionParams, surroundings: PageSurroundings) {
     super();
     this.#question = question;
     this.#surroundings = surroundings;
@@ -62,7 +62,7 @@ class ForesightPage extends BasePage implements ConsolePage {
   }
 
   get about(): string {
-    return aboutForesight(this.#question);
+    return predictionPageKey(this.#question);
   }
 
   build(): PageContent {
@@ -78,7 +78,7 @@ class ForesightPage extends BasePage implements ConsolePage {
         : failureAnswer(picture, name, nodes);
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
-    return foresightContent(this.#question, answer, freshness);
+    return predictionContent(this.#question, answer, freshness);
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
@@ -121,7 +121,7 @@ const titles = {
   maintenance: predictionPageMessages.maintenanceTitle(),
 } as const;
 
-function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
+function unknownCluster(mode: PredictionParams['mode']): PageContent {
   const verdict = predictionPageMessages.clusterNotConnected();
   return {
     tab: titles[mode],
@@ -136,9 +136,9 @@ function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
 }
 
 /** Lays out a prediction: the summary, then each guest's outcome, then the diagram. */
-export function foresightContent(
-  { nodes, mode }: Pick<ForesightQuestion, 'nodes' | 'mode'>,
-  { subtitle, verdict, reasons, columns, outcomes, timeline, notes }: ForesightAnswer,
+export function predictionContent(
+  { nodes, mode }: Pick<PredictionParams, 'nodes' | 'mode'>,
+  { subtitle, verdict, reasons, columns, outcomes, timeline, notes }: PredictionReport,
   freshness: StateView,
 ): PageContent {
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>

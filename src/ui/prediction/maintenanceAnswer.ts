@@ -7,7 +7,7 @@ import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { drainSentence } from './drainWords.ts';
 import { outcomeCounts } from './fateCounts.ts';
-import type { ForesightAnswer, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
+import type { PredictionReport, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
 import {
   cellsByNode,
   outcomeRow,
@@ -24,7 +24,7 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
  *
  * @param name the display name of the cluster.
  */
-export function maintenanceAnswer(picture: ClusterPicture, name: string, node: string): ForesightAnswer {
+export function maintenanceAnswer(picture: ClusterPicture, name: string, node: string): PredictionReport {
   const foreseen = maintenanceReadiness(picture, node);
   const staying = stayingRows(foreseen);
   const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), staying);

@@ -1,5 +1,5 @@
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
+import { predictionPageKey } from '../../../ui/prediction/foresightPage.ts';
 import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
@@ -26,7 +26,7 @@ export async function openWhatIf(
   const nodes = [...ids]
     .filter((id) => model.clusterIdOf(id) === clusterId)
     .flatMap((id) => model.node(id)?.name ?? []);
-  await pages.open('proxbox.whatIf', aboutForesight({ clusterId, nodes, mode: 'failure' }));
+  await pages.open('proxbox.whatIf', predictionPageKey({ clusterId, nodes, mode: 'failure' }));
 }
 
 /** Prompts for several nodes of the given cluster or, without a cluster, for one node of any cluster. */

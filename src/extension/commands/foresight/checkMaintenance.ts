@@ -1,4 +1,4 @@
-import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
+import { predictionPageKey } from '../../../ui/prediction/foresightPage.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
@@ -20,5 +20,5 @@ export async function checkMaintenance(
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return;
   const question = { clusterId, nodes: [node.name], mode: 'maintenance' } as const;
-  await pages.open('proxbox.whatIf', aboutForesight(question));
+  await pages.open('proxbox.whatIf', predictionPageKey(question));
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { practiseForesight } from '../../../../src/aggregator/serve/practiseForesight.ts';
+import { warmUpPrediction } from '../../../../src/aggregator/serve/practiseForesight.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { emptyRecords, type FleetDelta } from '../../../../src/contract/model/fleet.ts';
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
@@ -23,7 +23,7 @@ function practiceOver(resourceCount: number) {
     guests: Array.from({ length: resourceCount }, (_, at) => buildGuest(100 + at)),
   };
   const runs: string[] = [];
-  const practice = practiseForesight(
+  const practice = warmUpPrediction(
     { onDidChange: changed.event, records: () => records },
     clock,
     (picture, lost) => {

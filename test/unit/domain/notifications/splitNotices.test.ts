@@ -6,7 +6,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openNotices } from './support.ts';
 
 const minute = 60_000;
-const foresight = inOrder(
+const recoveryPattern = inOrder(
   messagePattern(recoveryMessages.willRestartAt, { count: 9 }),
   messagePattern(recoveryMessages.unmanaged, { count: 2 }),
 );
@@ -46,7 +46,7 @@ describe('network partition notifications', () => {
         notices.map((notice) => notice.transition),
         [edge],
       );
-      assert.match(notices[0]?.text ?? '', foresight);
+      assert.match(notices[0]?.text ?? '', recoveryPattern);
       bench.close();
     });
   }
@@ -67,7 +67,7 @@ describe('network partition notifications', () => {
         notices.map(({ transition: edge }) => edge),
         edges,
       );
-      for (const { text } of notices) assert.match(text, foresight);
+      for (const { text } of notices) assert.match(text, recoveryPattern);
       bench.close();
     });
   }

@@ -49,7 +49,7 @@ export async function openNotices({
   const off = new Set<NoticeKind>();
   const watched = new Set<string>();
   const notices: Notice[] = [];
-  const foresight = new SurvivalWatch(model, clock);
+  const predictions = new SurvivalWatch(model, clock);
   const watch = new NoticeWatch({
     model,
     clock,
@@ -96,7 +96,7 @@ export async function openNotices({
     reported: (): Notice[] => notices.splice(0),
     close(): void {
       watch.dispose();
-      foresight.dispose();
+      predictions.dispose();
       model.dispose();
     },
   };

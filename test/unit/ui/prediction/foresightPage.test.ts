@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { aboutForesight, openForesightPage } from '../../../../src/ui/prediction/foresightPage.ts';
+import { predictionPageKey, openPredictionPage } from '../../../../src/ui/prediction/foresightPage.ts';
 import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildFleet, buildNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -24,14 +24,14 @@ describe('the prediction page', () => {
   afterEach(() => bench.model.dispose());
 
   const openAbout = (about: string): ConsolePage | null =>
-    openForesightPage(about, {
+    openPredictionPage(about, {
       model: bench.model,
       clock: bench.clock,
       run: async () => undefined,
       copy: async (text) => void copied.push(text),
     });
   const open = (mode: 'failure' | 'maintenance'): ConsolePage => {
-    const page = openAbout(aboutForesight({ clusterId, nodes: ['pve1'], mode }));
+    const page = openAbout(predictionPageKey({ clusterId, nodes: ['pve1'], mode }));
     assert.ok(page);
     return page;
   };
