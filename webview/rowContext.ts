@@ -31,4 +31,4 @@ export function rowContext(rowId: string, facts: RowContextFacts): string {
 }
 
 /** The context for a deleted record, which has no menu. */
-export const goneContext = JSON.stringify({ webviewSection: 'gone', preventDefaultContextMenuItems: true });
+export const deletedRowContext = JSON.stringify({ webviewSection: 'gone', preventDefaultContextMenuItems: true });

@@ -46,7 +46,7 @@ export const netboxQuestionSchema = z.object({
 export type NetBoxQuestion = z.infer<typeof netboxQuestionSchema>;
 
 /** A NetBox VM whose guest no longer exists in Proxmox. */
-export const netboxGoneSchema = z.object({
+export const netboxOrphanSchema = z.object({
   netboxId: z.number(),
   url: lenientText,
   cluster: z.string(),
@@ -61,7 +61,7 @@ export const netboxGoneSchema = z.object({
   keeps: z.array(z.string()).catch([]).optional(),
 });
 
-export type NetBoxGone = z.infer<typeof netboxGoneSchema>;
+export type NetBoxOrphan = z.infer<typeof netboxOrphanSchema>;
 
 /** The result of a comparison with NetBox, or of a sync. */
 export const netboxReportSchema = z.object({
@@ -81,7 +81,7 @@ export const netboxReportSchema = z.object({
   /** Objects that could not be read or written, each with the reason. `cluster` is `null` for shared objects. */
   failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
   questions: lenientRows(netboxQuestionSchema),
-  gone: lenientRows(netboxGoneSchema),
+  gone: lenientRows(netboxOrphanSchema),
   /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
   sweepCode: lenientText,
   /** Clusters that were skipped. */

@@ -127,7 +127,7 @@ export class AddressMatching {
     const assignee = assigneeOf(object);
     if (assignee === null || this.#matching.ownership(object).origin === 'linked') return false;
     const owner = this.#present.get(assignee.kind, assignee.id);
-    if (owner !== undefined && this.#matching.subjects.gone(owner) !== null) return true;
+    if (owner !== undefined && this.#matching.subjects.orphanInfo(owner) !== null) return true;
     const cardKey = this.#matching.keyOf(
       assignee.kind === 'vm' ? 'vmInterface' : 'deviceInterface',
       Number(cardId),

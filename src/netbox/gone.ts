@@ -3,34 +3,34 @@ import { addressRecordsByMachine, removalOf } from './insideLeftovers.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import type { Change, GoneGuest, NetBoxPlan } from './plan.ts';
+import type { Change, OrphanedVm, NetBoxPlan } from './plan.ts';
 import { fieldOf, type PresentObjects, tagsOf, textOf } from './present.ts';
-import { goneSlug, goneTag, goneTagFields } from './sharedObjects.ts';
+import { orphanSlug, orphanTag, orphanTagFields } from './sharedObjects.ts';
 import type { Remark } from './wanted.ts';
 
-const goneStatus = 'decommissioning';
+const orphanStatus = 'decommissioning';
 
 /**
  * Returns the synced VMs whose guests are missing from their cluster's list. That list omits guests that the token
  * cannot see, so callers must confirm that the VMID is free before acting.
  */
-export function goneGuests(present: PresentObjects, matching: Matching): GoneGuest[] {
-  const goneId = present.all('tag').find((tag) => textOf(tag, 'slug') === goneSlug)?.id;
+export function findOrphanedVms(present: PresentObjects, matching: Matching): OrphanedVm[] {
+  const orphanTagId = present.all('tag').find((tag) => textOf(tag, 'slug') === orphanSlug)?.id;
   const addressRecords = addressRecordsByMachine(present);
   const previews = new DeletionPreviews(present, matching);
-  return present.all('vm').flatMap((vm): GoneGuest[] => {
-    const gone = matching.subjects.gone(vm);
-    const guest = { cluster: gone?.cluster ?? '', vmid: Number(gone?.name) };
-    if (gone === null || !Number.isInteger(guest.vmid)) return [];
+  return present.all('vm').flatMap((vm): OrphanedVm[] => {
+    const orphans = matching.subjects.orphanInfo(vm);
+    const guest = { cluster: orphans?.cluster ?? '', vmid: Number(orphans?.name) };
+    if (orphans === null || !Number.isInteger(guest.vmid)) return [];
     const status = String(fieldOf(vm, 'status'));
     const tags = tagsOf(vm);
-    const isMarked = status === goneStatus && goneId !== undefined && tags.includes(goneId);
+    const isMarked = status === orphanStatus && orphanTagId !== undefined && tags.includes(orphanTagId);
     const owner = { cluster: guest.cluster, subject: `vm:${guest.cluster}/${guest.vmid}` };
     const obstacles = (addressRecords.get(vm.id) ?? []).map((record) =>
       removalOf(record, owner, netboxChangeMessages.guestDeleted()),
     );
     const label = textOf(vm, 'name');
-    const { isReplaced } = gone;
+    const { isReplaced } = orphans;
     return [
       {
         id: vm.id,
@@ -51,16 +51,16 @@ export function goneGuests(present: PresentObjects, matching: Matching): GoneGue
  * Reports the devices of nodes that have left their cluster. The hardware may still exist, so a sweep never changes
  * them.
  */
-export function goneNodes(present: PresentObjects, matching: Matching): Remark[] {
+export function reportOrphanedDevices(present: PresentObjects, matching: Matching): Remark[] {
   return present.all('device').flatMap((device): Remark[] => {
-    const gone = matching.subjects.gone(device);
-    if (gone === null || fieldOf(device, 'cluster') === null) return [];
-    const message = gone.isReplaced
-      ? netboxFindingMessages.deviceReplaced.message({ node: gone.name, id: device.id })
+    const orphans = matching.subjects.orphanInfo(device);
+    if (orphans === null || fieldOf(device, 'cluster') === null) return [];
+    const message = orphans.isReplaced
+      ? netboxFindingMessages.deviceReplaced.message({ node: orphans.name, id: device.id })
       : netboxFindingMessages.nodeRemoved.message({ id: device.id });
     return [
       {
-        cluster: gone.cluster,
+        cluster: orphans.cluster,
         label: textOf(device, 'name'),
         ...message,
       },
@@ -72,10 +72,10 @@ export function goneNodes(present: PresentObjects, matching: Matching): Remark[]
  * Returns a plan that marks orphaned VMs and, if requested, deletes those that were already marked. Its changes
  * replace those of the given plan.
  */
-export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
-  const due = gone.filter(({ isMarked }) => deletes && isMarked);
+export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
+  const due = orphans.filter(({ isMarked }) => deletes && isMarked);
   const deleted = due.filter(({ deletion }) => deletion.refusal === null);
-  const changes = gone.flatMap((guest): Change[] => {
+  const changes = orphans.flatMap((guest): Change[] => {
     const common = {
       kind: 'vm',
       key: `vm#${guest.id}`,
@@ -94,7 +94,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
         { ...common, action: 'remove', fields: [], requires: unassignments.map(({ key }) => key) },
       ];
     }
-    const tags = [...guest.tags, { ref: goneTag }];
+    const tags = [...guest.tags, { ref: orphanTag }];
     return [
       {
         ...common,
@@ -103,27 +103,27 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
           {
             field: 'status',
             before: guest.status,
-            after: goneStatus,
-            afterText: goneStatus,
+            after: orphanStatus,
+            afterText: orphanStatus,
             isLate: false,
           },
           {
             field: 'tags',
             before: null,
             after: tags,
-            afterText: netboxChangeMessages.tagAdded({ tag: goneTagFields.name }),
+            afterText: netboxChangeMessages.tagAdded({ tag: orphanTagFields.name }),
             isLate: false,
           },
         ],
       },
     ];
   });
-  const isTagNeeded = !plan.ids.has(goneTag) && changes.some(({ action }) => action === 'update');
+  const isTagNeeded = !plan.ids.has(orphanTag) && changes.some(({ action }) => action === 'update');
   // Blocking records are removed as soon as the VM is marked, so that a user can delete it in NetBox.
-  const obstacles = gone.flatMap((guest) => guest.obstacles);
+  const obstacles = orphans.flatMap((guest) => guest.obstacles);
   return {
     ...plan,
-    changes: [...(isTagNeeded ? [goneTagChange] : []), ...changes, ...obstacles],
+    changes: [...(isTagNeeded ? [orphanTagChange] : []), ...changes, ...obstacles],
     releases: deleted.flatMap(({ deletion }) => deletion.releases),
     problems: [
       ...plan.problems,
@@ -135,7 +135,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
 }
 
 function unassignment(
-  { id, address }: GoneGuest['deletion']['keeps'][number],
+  { id, address }: OrphanedVm['deletion']['keeps'][number],
   { cluster, subject, label }: Pick<Change, 'cluster' | 'subject' | 'label'>,
 ): Change {
   return {
@@ -157,16 +157,16 @@ function unassignment(
   };
 }
 
-const goneTagChange: Change = {
+const orphanTagChange: Change = {
   action: 'create',
   kind: 'tag',
-  key: goneTag,
+  key: orphanTag,
   id: null,
   cluster: null,
   subject: null,
-  label: goneTagFields.name,
+  label: orphanTagFields.name,
   reason: netboxChangeMessages.notInNetBox(),
-  fields: Object.entries(goneTagFields).map(([field, after]) => ({
+  fields: Object.entries(orphanTagFields).map(([field, after]) => ({
     field,
     before: null,
     after,

@@ -8,7 +8,7 @@ import {
   type PresentObjects,
   textOf,
 } from './present.ts';
-import { customFieldNames, discoveryTags, goneTag, noColor } from './sharedObjects.ts';
+import { customFieldNames, discoveryTags, orphanTag, noColor } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
@@ -58,7 +58,7 @@ export function isListNeeded(
       ({ key, fields }) =>
         !slugs.has(fields.slug?.value) &&
         !discoveryTags.includes(key) &&
-        (key !== goneTag || mayHaveGoneGuests(wanted, present)),
+        (key !== orphanTag || mayHaveOrphans(wanted, present)),
     );
 }
 
@@ -107,7 +107,7 @@ export function isInUse({ label, fields }: WantedObject, present: PresentObjects
   return values.every(({ length }) => length > 0) && values.some((own) => own.some(hasType));
 }
 
-function mayHaveGoneGuests(wanted: WantedObjects, present: PresentObjects): boolean {
+function mayHaveOrphans(wanted: WantedObjects, present: PresentObjects): boolean {
   const noted = present.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
   const keys = new Map<unknown, string | undefined>(noted);
   // A cluster that is not tracked yet could match any NetBox cluster.

@@ -16,7 +16,7 @@ import {
   tagsOf,
   textOf,
 } from './present.ts';
-import { customFieldNames, goneTag, markTag, memoryField, ownershipField } from './sharedObjects.ts';
+import { customFieldNames, orphanTag, markTag, memoryField, ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
 import {
@@ -234,7 +234,7 @@ export class ObjectDiff {
     if (isUsersPart || object.tagUpkeep !== 'always' || object.tags.length === 0)
       return { changes: [], owned: ours };
     const before = tagsOf(present);
-    const dropped = [goneTag, ...ours].filter((key) => !object.tags.includes(key));
+    const dropped = [orphanTag, ...ours].filter((key) => !object.tags.includes(key));
     const kept = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
     const added = this.#allowedTags(object).filter((key) => !before.includes(this.#matching.idOf(key) ?? -1));
     const isChanged = added.length > 0 || kept.length < before.length;

@@ -56,7 +56,7 @@ export interface AdoptionQuestion {
 }
 
 /** A synced VM whose guest no longer exists in Proxmox. */
-export interface GoneGuest {
+export interface OrphanedVm {
   readonly id: number;
   readonly cluster: string;
   readonly vmid: number;
@@ -100,7 +100,7 @@ export interface NetBoxPlan {
   /** Applied before all changes. */
   readonly releases: readonly Release[];
   readonly questions: readonly AdoptionQuestion[];
-  readonly gone: readonly GoneGuest[];
+  readonly orphans: readonly OrphanedVm[];
   /** Objects that cannot be compared or written, and why. */
   readonly problems: readonly Remark[];
   /** Informational findings that need no action. */

@@ -1,7 +1,7 @@
 import type { Message } from '../base/messageCatalog.ts';
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { placed } from './clusterSite.ts';
-import { goneGuests, goneNodes } from './gone.ts';
+import { findOrphanedVms, reportOrphanedDevices } from './gone.ts';
 import { findInsideLeftovers } from './insideLeftovers.ts';
 import { inVlan, untagged, vidOf, wantedVlan, withoutVlan } from './interfaceVlans.ts';
 import { type KindFacts, kindFacts, netBoxKinds } from './kinds.ts';
@@ -94,9 +94,9 @@ class Reconciler {
       ],
       releases: findReleases(this.#wanted, this.#present, this.#matching, changes),
       questions: [...this.#questions.values()],
-      gone: goneGuests(this.#present, this.#matching),
+      orphans: findOrphanedVms(this.#present, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],
-      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...goneNodes(this.#present, this.#matching)],
+      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...reportOrphanedDevices(this.#present, this.#matching)],
       ids: new Map(
         ranked.flatMap(({ key }): [string, number][] => {
           const id = this.#matching.idOf(key);

@@ -7,8 +7,8 @@ export const markTag = 'tag:proxbox';
 export const markSlug = 'proxbox';
 
 /** The tag on orphaned VMs. */
-export const goneTag = 'tag:proxbox-soft-deleted';
-export const goneSlug = 'proxbox-soft-deleted';
+export const orphanTag = 'tag:proxbox-soft-deleted';
+export const orphanSlug = 'proxbox-soft-deleted';
 
 const discoverySlug = 'proxbox-discovered-';
 
@@ -18,12 +18,12 @@ export const discoveryTags = ['qemu', 'lxc', 'cluster', 'node'].map((kind) => `t
 /** Whether a tag name or slug belongs to the sync rather than to a guest or a user. */
 export function isOwnTag(tag: string): boolean {
   const slug = tag.toLowerCase();
-  return slug === markSlug || slug === goneSlug || slug.startsWith(discoverySlug);
+  return slug === markSlug || slug === orphanSlug || slug.startsWith(discoverySlug);
 }
 
-export const goneTagFields = {
+export const orphanTagFields = {
   name: 'Proxbox: gone',
-  slug: goneSlug,
+  slug: orphanSlug,
   color: '9e9e9e',
   description: 'The guest is not in Proxmox any more',
 } as const;
@@ -77,11 +77,11 @@ export class SharedObjects {
     });
     objects.add({
       kind: 'tag',
-      key: goneTag,
-      label: goneTagFields.name,
+      key: orphanTag,
+      label: orphanTagFields.name,
       isSupport: true,
       fields: Object.fromEntries(
-        Object.entries(goneTagFields).map(([field, value]) => [field, atFirst(value)]),
+        Object.entries(orphanTagFields).map(([field, value]) => [field, atFirst(value)]),
       ),
     });
     this.#customField(memoryField, {

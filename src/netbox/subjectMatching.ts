@@ -91,7 +91,7 @@ export class SubjectMatching {
    * Returns the node or guest that an object was synced from, if its cluster was read completely and no longer has
    * it. Otherwise returns `null`.
    */
-  gone(
+  orphanInfo(
     object: PresentObject,
   ): { readonly cluster: string; readonly name: string; readonly isReplaced: boolean } | null {
     const name = this.identities.nameOf(object);
@@ -228,14 +228,14 @@ export class SubjectMatching {
         );
       const mayHaveMoved =
         guest.identity === null &&
-        this.evidence.named('vm', guest.label).some((one) => isCandidate(one) && this.gone(one) !== null);
+        this.evidence.named('vm', guest.label).some((one) => isCandidate(one) && this.orphanInfo(one) !== null);
       return mayHaveMoved ? held : null;
     });
   }
 
   #verdictElsewhere(guest: WantedObject, vm: PresentObject): Verdict {
     const traits = this.#resemblance(guest, vm);
-    if (isReplaced(vm) || this.gone(vm) !== null) return verdictAfterMove(traits);
+    if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(traits);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
     return verdictOfUnreadCluster(traits, this.identities.nameOf(vm) === ownName(guest.key));
   }

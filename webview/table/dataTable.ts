@@ -22,7 +22,7 @@ import { groupRow, type RowActs, spacer, tableRow } from './tableRow.ts';
 
 /** Above this width, all columns fit. See the container queries in `theme.css`. */
 const narrowPx = 900;
-const goneForMs = 10_000;
+const deletedRowDurationMs = 10_000;
 const changedForMs = 2_000;
 
 export interface DataTableOptions {
@@ -44,7 +44,7 @@ export class DataTable {
   #order: readonly string[] = [];
   #ordered: OrderedRows = orderedRows([], this.#rows);
   #wouldMove = 0;
-  readonly #gone = new Set<string>();
+  readonly #deleted = new Set<string>();
   /** Rows that have left the table's scope. They stay until the user leaves the table. */
   readonly #passed = new Set<string>();
   readonly #changed = new Set<string>();
@@ -109,7 +109,7 @@ export class DataTable {
           model.rows.length > shortTableRows &&
           model.rows.some((row) => row.problem),
       };
-    this.#gone.clear();
+    this.#deleted.clear();
     this.#passed.clear();
     this.#applyOrder();
     this.draw();
@@ -125,7 +125,7 @@ export class DataTable {
     for (const row of patch.upserted) {
       const before = this.#rows.get(row.id);
       if (before !== undefined && saysOther(before, row)) changed.push(row.id);
-      this.#gone.delete(row.id);
+      this.#deleted.delete(row.id);
       this.#passed.delete(row.id);
       this.#rows.set(row.id, row);
     }
@@ -188,7 +188,7 @@ export class DataTable {
         return groupRow(columns.length, item, this.#isOpen(item), place, this.#rowActs.turn);
       const { id } = item.row;
       const marks = {
-        gone: this.#gone.has(id),
+        gone: this.#deleted.has(id),
         changed: this.#changed.has(id),
         active: id === this.#active,
         isWide: this.#isWide,
@@ -278,14 +278,14 @@ export class DataTable {
   /** Shows deleted rows with a strikethrough for a short time before removing them. */
   #letGo(ids: readonly string[]): void {
     if (ids.length === 0) return;
-    for (const id of ids) this.#gone.add(id);
+    for (const id of ids) this.#deleted.add(id);
     setTimeout(() => {
-      const ended = ids.filter((id) => this.#gone.delete(id));
+      const ended = ids.filter((id) => this.#deleted.delete(id));
       if (ended.length === 0) return;
       for (const id of ended) this.#rows.delete(id);
       this.#refreshOrder();
       this.draw();
-    }, goneForMs);
+    }, deletedRowDurationMs);
   }
 
   #turn(id: string): void {

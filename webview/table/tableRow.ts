@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
-import { goneContext, rowContext } from '../rowContext.ts';
+import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { age, markTimer, withAge } from '../ticking.ts';
 import { webviewMessages } from '../webviewMessages.ts';
@@ -17,7 +17,7 @@ export interface LinePlace {
 
 export interface RowMarks {
   /** The record was just deleted. */
-  readonly gone: boolean;
+  readonly deleted: boolean;
   /** The row's text has just changed. */
   readonly changed: boolean;
   readonly active: boolean;
@@ -58,12 +58,12 @@ export function tableRow(
   place: LinePlace & RowMarks,
   acts: RowActs,
 ): TemplateResult {
-  const { gone } = place;
-  const classes = `edge-${row.tone}${gone ? ' gone' : ''}${place.changed ? ' changed' : ''}${place.active ? ' active' : ''}`;
+  const { deleted } = place;
+  const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${place.changed ? ' changed' : ''}${place.active ? ' active' : ''}`;
   const about = row.about === undefined ? row.id : row.about;
   const context =
-    gone || about === null
-      ? goneContext
+    deleted || about === null
+      ? deletedRowContext
       : rowContext(about, {
           hasGuest: row.about === undefined ? row.open?.kind === 'open' : /^(ha|guest):/.test(about),
           hasNode: isOnNode(row),
@@ -83,7 +83,7 @@ export function tableRow(
             row.open === undefined
               ? drawCell(cell)
               : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, acts)}>${drawCell(cell)}</a>`
-          }${gone ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
+          }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
         : html`<td class=${classNames}>${drawCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
     })}
   </tr>`;

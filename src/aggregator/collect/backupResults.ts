@@ -119,7 +119,7 @@ export class BackupResults {
   }
 
   /** No guest counts as deleted until the guest list has been read. */
-  #isGone(vmid: number): boolean {
+  #isDeleted(vmid: number): boolean {
     const guests = this.#options.guests();
     return guests.length > 0 && !guests.some((guest) => guest.vmid === vmid);
   }
@@ -128,7 +128,7 @@ export class BackupResults {
   #restOf(failure: FailedBackup): FailedBackup | null {
     const isLastJob = (this.#jobEndMs.get(failure.node) ?? 0) <= failure.endMs;
     const isOpen = (vmid: number): boolean =>
-      (this.#guestEndMs.get(vmid) ?? 0) <= failure.endMs && (isLastJob || !this.#isGone(vmid));
+      (this.#guestEndMs.get(vmid) ?? 0) <= failure.endMs && (isLastJob || !this.#isDeleted(vmid));
     if (failure.vmid !== null) return isOpen(failure.vmid) ? failure : null;
     if (failure.guests === null) return isLastJob ? failure : null;
     const guests = failure.guests.filter(({ vmid }) => isOpen(vmid));

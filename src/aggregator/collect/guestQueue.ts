@@ -72,7 +72,7 @@ export class GuestQueue {
     this.#online = place.online;
     this.#isReadable = place.isReadable;
     const nowMs = this.#clock.monotonicMs();
-    const gone: number[] = [];
+    const removed: number[] = [];
     this.#picture += 1;
     for (const { vmid, kind, node } of guests) {
       const entry = this.#entries.get(vmid);
@@ -84,7 +84,7 @@ export class GuestQueue {
         entry.isTaken = false;
         this.#setDue(entry, nowMs);
       } else {
-        if (entry !== undefined) gone.push(vmid);
+        if (entry !== undefined) removed.push(vmid);
         this.#forget(vmid);
         const added: Entry = {
           guest: { vmid, kind, node },
@@ -99,9 +99,9 @@ export class GuestQueue {
       }
     }
     if (this.#entries.size > guests.length)
-      for (const [vmid, { picture }] of this.#entries) if (picture !== this.#picture) gone.push(vmid);
-    for (const vmid of gone) if (this.#entries.get(vmid)?.picture !== this.#picture) this.#forget(vmid);
-    return gone;
+      for (const [vmid, { picture }] of this.#entries) if (picture !== this.#picture) removed.push(vmid);
+    for (const vmid of removed) if (this.#entries.get(vmid)?.picture !== this.#picture) this.#forget(vmid);
+    return removed;
   }
 
   /** Makes a guest due because its configuration may have changed. */

@@ -102,8 +102,8 @@ export class GuestReader<T> implements Disposable {
 
   /** Replaces the list of guests that this view covers. */
   note(guests: readonly PlacedGuest[], places: GuestPlaces): void {
-    const gone = this.#queue.setGuests(guests, places);
-    for (const vmid of gone) this.#readings.delete(vmid);
+    const removed = this.#queue.setGuests(guests, places);
+    for (const vmid of removed) this.#readings.delete(vmid);
     this.#pump();
   }
 

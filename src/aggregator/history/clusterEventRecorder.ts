@@ -60,10 +60,10 @@ export class ClusterEventRecorder implements Disposable {
   /** Applies the changed and removed records that the collector reports for this cluster. */
   note(changed: FleetRecords, removed: readonly string[]): void {
     const { guests, resources } = this.#records;
-    const goneNames = new Map<number, string>();
+    const removedNames = new Map<number, string>();
     for (const id of removed) {
-      const gone = guests.get(id) ?? resources.get(id);
-      if (gone?.vmid != null && gone.name !== null) goneNames.set(gone.vmid, gone.name);
+      const record = guests.get(id) ?? resources.get(id);
+      if (record?.vmid != null && record.name !== null) removedNames.set(record.vmid, record.name);
     }
     for (const name of fleetListNames) {
       const known: Map<string, { readonly id: string }> = this.#records[name];
@@ -77,7 +77,7 @@ export class ClusterEventRecorder implements Disposable {
       this.#startLoading();
       return;
     }
-    this.#compare(this.#cluster, this.#lanes, changed, removed, goneNames);
+    this.#compare(this.#cluster, this.#lanes, changed, removed, removedNames);
   }
 
   /** Resolves when all queued changes were written or the write has failed. */
@@ -115,7 +115,7 @@ export class ClusterEventRecorder implements Disposable {
     lanes: Map<string, Lane>,
     changed: FleetRecords,
     removed: readonly string[],
-    goneNames: ReadonlyMap<number, string> = new Map(),
+    removedNames: ReadonlyMap<number, string> = new Map(),
   ): void {
     const { freshness } = cluster;
     // Use the time of the round, because the comparison may run later.
@@ -135,7 +135,7 @@ export class ClusterEventRecorder implements Disposable {
         records: isWhole ? this.#all() : changed,
         isWhole,
         removed,
-        goneNames,
+        removedNames,
         atMs,
         afterMs: this.#lastGoodMs,
       }),

@@ -39,7 +39,7 @@ export interface Comparison {
   /** The IDs of removed records. */
   readonly removed: readonly string[];
   /** The names of removed guests, by VMID. */
-  readonly goneNames: ReadonlyMap<number, string>;
+  readonly removedNames: ReadonlyMap<number, string>;
   readonly atMs: number;
   /** The previous successful poll, or `null` if there was none. */
   readonly afterMs: number | null;
@@ -134,16 +134,16 @@ function listsOf(known: KnownLanes, { records, lostNodes }: Comparison, sight: S
 
 /** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
 function departures(known: KnownLanes, comparison: Comparison, sight: Sight, list: WatchedList): LaneMove[] {
-  const { records, isWhole, removed, goneNames, atMs, afterMs } = comparison;
+  const { records, isWhole, removed, removedNames, atMs, afterMs } = comparison;
   if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
   const present = isWhole
     ? new Set(records[recordLists[list]].flatMap(({ id }) => laneOfRecord(id) ?? []))
     : null;
-  const gone =
+  const missing =
     present === null
       ? removed.flatMap((id) => laneOfRecord(id) ?? [])
       : [...known.keys()].filter((lane) => !present.has(lane));
-  return gone.flatMap((lane): LaneMove[] => {
+  return missing.flatMap((lane): LaneMove[] => {
     const before = known.get(lane);
     if (listOf(lane) !== list || before === undefined || before.state === 'removed') return [];
     const vmid = /^(?:vm|ct|guest):(\d+)$/.exec(lane)?.[1];
@@ -156,7 +156,7 @@ function departures(known: KnownLanes, comparison: Comparison, sight: Sight, lis
         atMs,
         afterMs,
         vmid: vmid === undefined ? null : Number(vmid),
-        name: goneNames.get(Number(vmid)) ?? null,
+        name: removedNames.get(Number(vmid)) ?? null,
         detail: null,
         isSilent: false,
       },

@@ -61,7 +61,7 @@ export interface ComparisonOptions {
   readonly changed: ReadonlySet<string> | null;
   readonly adopts: Adopts;
   /** Whether to preview the deletion of all orphaned VMs completely, rather than only the marked ones. */
-  readonly previewsAllGone?: boolean;
+  readonly previewsAllOrphans?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
@@ -151,8 +151,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
   const draft = reconcile(wanted, present, matchOptions);
-  const deletable = draft.gone
-    .filter(({ isMarked }) => isMarked || options.previewsAllGone === true)
+  const deletable = draft.orphans
+    .filter(({ isMarked }) => isMarked || options.previewsAllOrphans === true)
     .map(({ id }) => id);
   const plan = (await readDoomed(client, present, draft, deletable))
     ? reconcile(wanted, present, matchOptions)

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { GoneGuest } from '../../netbox/plan.ts';
+import type { OrphanedVm } from '../../netbox/plan.ts';
 import { isNumberFree } from '../changes/probe/guestNumber.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 
@@ -7,16 +7,16 @@ import type { ClusterPaths } from '../clusterPaths.ts';
  * Returns the orphans whose VMID is free in their cluster. Proxmox's lists omit guests that the token cannot see, so
  * a missing guest proves nothing. An orphan that cannot be checked is dropped.
  */
-export async function confirmGone(
-  gone: readonly GoneGuest[],
+export async function confirmOrphans(
+  orphans: readonly OrphanedVm[],
   clusters: readonly ClusterPaths[],
-): Promise<GoneGuest[]> {
-  const confirmed: GoneGuest[] = [];
-  for (const guest of gone) {
+): Promise<OrphanedVm[]> {
+  const confirmed: OrphanedVm[] = [];
+  for (const guest of orphans) {
     const cluster = clusters.find(({ key }) => key === guest.cluster);
     if (cluster === undefined) continue;
-    const isGone = guest.isReplaced || (await isNumberFree(cluster, guest.vmid).catch(() => false));
-    if (isGone) confirmed.push(guest);
+    const isDeleted = guest.isReplaced || (await isNumberFree(cluster, guest.vmid).catch(() => false));
+    if (isDeleted) confirmed.push(guest);
   }
   return confirmed;
 }
@@ -25,9 +25,9 @@ export async function confirmGone(
  * Returns a code that identifies exactly these orphans, their state and their deletion previews, or `null` if there
  * are none.
  */
-export function sweepCodeOf(gone: readonly GoneGuest[]): string | null {
-  if (gone.length === 0) return null;
-  const shown = gone.map(({ id, cluster, vmid, isMarked, deletion }) => [
+export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
+  if (orphans.length === 0) return null;
+  const shown = orphans.map(({ id, cluster, vmid, isMarked, deletion }) => [
     id,
     cluster,
     vmid,

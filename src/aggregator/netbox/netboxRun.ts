@@ -14,7 +14,7 @@ import {
   type FleetAccess,
   type SyncProgress,
 } from './compareWithNetBox.ts';
-import { confirmGone, sweepCodeOf } from './goneGuests.ts';
+import { confirmOrphans, sweepCodeOf } from './goneGuests.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { toReport } from './report.ts';
@@ -76,12 +76,12 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
       fleet,
       changed: request.changed === undefined ? null : new Set(request.changed),
       adopts,
-      previewsAllGone: request.isDryRun,
+      previewsAllOrphans: request.isDryRun,
       onProgress,
     });
   });
-  const gone = await confirmGone(comparison.plan.gone, fleet.paths);
-  const plan = planFor(request, { ...comparison.plan, gone });
+  const orphans = await confirmOrphans(comparison.plan.orphans, fleet.paths);
+  const plan = planFor(request, { ...comparison.plan, orphans });
   const run = randomBytes(4).toString('hex');
   const outcome = request.isDryRun
     ? null
@@ -108,8 +108,8 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
 /** Returns the part of a plan that the request selects. */
 function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan {
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
-  if (sweepCodeOf(plan.gone) !== sweep.code) throw new SweepRefusal(netboxSyncMessages.sweepCodeOutdated());
-  return sweepPlan(plan.gone, sweep.deletes, plan);
+  if (sweepCodeOf(plan.orphans) !== sweep.code) throw new SweepRefusal(netboxSyncMessages.sweepCodeOutdated());
+  return sweepPlan(plan.orphans, sweep.deletes, plan);
 }
 
 /**

@@ -48,7 +48,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       after: after === null ? null : nameOfKey(after),
       changes: changes.map((change) => toChange(change, url)),
     })),
-    gone: plan.gone.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
+    gone: plan.orphans.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
       netboxId: id,
       url: pageOf(url, 'vm', id),
       cluster,
@@ -60,7 +60,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         ? { deletes: [...deletion.deletes], keeps: deletion.keeps.map(({ address }) => address) }
         : {}),
     })),
-    sweepCode: sweepCodeOf(plan.gone),
+    sweepCode: sweepCodeOf(plan.orphans),
     unreadClusters: [...unread],
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),

@@ -1,5 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxGone, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 
 const marks = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
@@ -21,7 +21,7 @@ export function reportLines(report: NetBoxReport): string[] {
     }),
     ...report.failed.map(({ object, why }) => `! ${object}: ${why}`),
     ...report.questions.flatMap((question) => questionLines(question, dryRun)),
-    ...report.gone.filter(({ netboxId }) => !swept.has(netboxId)).flatMap((gone) => goneLines(gone, dryRun)),
+    ...report.gone.filter(({ netboxId }) => !swept.has(netboxId)).flatMap((gone) => orphanLines(gone, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []
       : [
@@ -74,8 +74,8 @@ function questionLines(question: NetBoxQuestion, withChanges: boolean): string[]
   ];
 }
 
-function goneLines(
-  { object, cluster, vmid, isMarked, deletes = [], keeps = [] }: NetBoxGone,
+function orphanLines(
+  { object, cluster, vmid, isMarked, deletes = [], keeps = [] }: NetBoxOrphan,
   withDeletion: boolean,
 ): string[] {
   return [

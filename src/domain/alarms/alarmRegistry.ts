@@ -52,7 +52,7 @@ export class AlarmRegistry {
         .map((alarm) => this.#withTime(clusterId, alarm))
         .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, shared) })),
     );
-    if (this.#source.lastKnown(clusterId) === null) this.#endGone(clusterId, alarms);
+    if (this.#source.lastKnown(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
     this.#seen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
     this.#known.set(clusterId, alarms);
     return alarms;
@@ -150,18 +150,18 @@ export class AlarmRegistry {
    * Removes the acknowledgements of alarms that have ended. Risks keep theirs, because they disappear briefly while
    * they are recalculated.
    */
-  #endGone(clusterId: string, alarms: readonly Alarm[]): void {
+  #clearEndedAcknowledgements(clusterId: string, alarms: readonly Alarm[]): void {
     const present = new Set(alarms.map(({ id }) => id));
-    const gone = [...(this.#seen.get(clusterId)?.keys() ?? [])].filter(
+    const endedIds = [...(this.#seen.get(clusterId)?.keys() ?? [])].filter(
       (id) => !present.has(id) && !isRisk({ kind: id.slice(0, id.indexOf(' ')) as AlarmKind }),
     );
-    this.acknowledgements.end(gone);
+    this.acknowledgements.end(endedIds);
     const entry = this.#source.clusterEntry(clusterId);
-    if (entry === undefined || gone.length === 0) return;
+    if (entry === undefined || endedIds.length === 0) return;
     const { record, connection } = entry;
     this.acknowledgements.endShared(
       record.acknowledgements
-        .filter(({ alarm }) => gone.includes(toConsoleId(connection.id, alarm)))
+        .filter(({ alarm }) => endedIds.includes(toConsoleId(connection.id, alarm)))
         .map(({ alarm, atMs }) => ({ connectionId: connection.id, cluster: record.key, alarm, atMs })),
     );
   }

@@ -40,15 +40,15 @@ export class ClusterMemory {
   release(cluster: Cluster): string[] {
     const members = this.#members.get(cluster.key);
     if (members === undefined || !wasRead(cluster)) return [];
-    const gone: string[] = [];
+    const removed: string[] = [];
     for (const [id, list] of members) {
       const section = cluster.sections[sectionOf[list]];
       if (section.state === 'failed' && section.readAtMs === null) continue;
       members.delete(id);
-      gone.push(id);
+      removed.push(id);
     }
     if (members.size === 0) this.#members.delete(cluster.key);
-    return gone;
+    return removed;
   }
 }
 

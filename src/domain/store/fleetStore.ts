@@ -111,11 +111,11 @@ export class FleetStore {
     this.#startOver(snapshot, nowMs);
     const present = new Set<string>(unreadable);
     for (const name of fleetListNames) for (const record of snapshot[name]) present.add(record.id);
-    const gone: string[] = [];
+    const staleIds: string[] = [];
     for (const name of fleetListNames)
       for (const [id, record] of this.#maps[name])
-        if (!present.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) gone.push(id);
-    this.#apply(snapshot, gone, unreadable);
+        if (!present.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) staleIds.push(id);
+    this.#apply(snapshot, staleIds, unreadable);
   }
 
   /**
@@ -128,11 +128,11 @@ export class FleetStore {
     this.#startOver(begin, nowMs);
     for (const { key } of begin.clusters) this.#awaited.set(key, new Set());
     for (const id of unreadable) this.#awaited.set(id.slice(id.indexOf(':') + 1), new Set());
-    const gone: string[] = [];
-    for (const [id, { key }] of this.#maps.clusters) if (!this.#awaited.has(key)) gone.push(id);
+    const staleIds: string[] = [];
+    for (const [id, { key }] of this.#maps.clusters) if (!this.#awaited.has(key)) staleIds.push(id);
     for (const [key, lists] of this.#byCluster)
-      if (!this.#awaited.has(key)) for (const list of memberLists) gone.push(...lists[list]);
-    this.#apply(emptyRecords(), gone, []);
+      if (!this.#awaited.has(key)) for (const list of memberLists) staleIds.push(...lists[list]);
+    this.#apply(emptyRecords(), staleIds, []);
   }
 
   /** Applies the next part of a cluster. With the last part, records that were in none of the parts are removed. */
@@ -141,14 +141,14 @@ export class FleetStore {
     if (present === undefined) return;
     for (const list of memberLists) for (const { id } of records[list]) present.add(id);
     for (const id of unreadable) present.add(id);
-    const gone: string[] = [];
+    const staleIds: string[] = [];
     if (isLast) {
       this.#awaited.delete(cluster);
       if (!this.#memory.holds(cluster))
         for (const list of memberLists)
-          for (const id of this.idsOf(cluster, list)) if (!present.has(id)) gone.push(id);
+          for (const id of this.idsOf(cluster, list)) if (!present.has(id)) staleIds.push(id);
     }
-    this.#apply(records, gone, unreadable);
+    this.#apply(records, staleIds, unreadable);
   }
 
   /**
@@ -169,12 +169,12 @@ export class FleetStore {
 
   /** Applies a delta only to complete clusters. The pending parts of the others already include it. */
   #applyToWhole({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
-    const gone = [...removed];
+    const staleIds = [...removed];
     for (const id of removed) {
       const key = clusterKeyOf(id);
       // A removed cluster will receive no more parts.
       if (id !== `cluster:${key}` || !this.#awaited.delete(key)) continue;
-      for (const list of memberLists) gone.push(...this.idsOf(key, list));
+      for (const list of memberLists) staleIds.push(...this.idsOf(key, list));
     }
     const hasCome = (id: string): boolean => !this.#awaited.has(clusterKeyOf(id));
     const records = emptyRecords();
@@ -182,7 +182,7 @@ export class FleetStore {
       const list: FleetRecord[] = records[name];
       for (const record of upserted[name]) if (hasCome(record.id)) list.push(record);
     }
-    this.#apply(records, gone.filter(hasCome), unreadable.filter(hasCome));
+    this.#apply(records, staleIds.filter(hasCome), unreadable.filter(hasCome));
   }
 
   /** Updates the clock offset from a message that contains no changes. */

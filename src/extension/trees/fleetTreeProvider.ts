@@ -61,7 +61,7 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
 
   #fire(rows: readonly (string | null)[]): void {
     if (rows.includes(null)) {
-      this.#forgetGoneRows();
+      this.#pruneElements();
       this.#changed.fire(undefined);
       return;
     }
@@ -69,7 +69,7 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
     if (elements.length > 0) this.#changed.fire(elements);
   }
 
-  #forgetGoneRows(): void {
+  #pruneElements(): void {
     for (const id of this.#elements.keys()) if (this.#tree.row(id) === undefined) this.#elements.delete(id);
   }
 }

@@ -51,9 +51,9 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
     ]),
   );
   const managed = new Set(resources.filter(({ configured }) => configured !== false).map(({ sid }) => sid));
-  const gone = resources.filter(({ state, configured }) => state === 'not found' && configured !== false);
+  const orphaned = resources.filter(({ state, configured }) => state === 'not found' && configured !== false);
   return [
-    ...gone.map(
+    ...orphaned.map(
       ({ sid }): Finding => ({
         id: `unknown-guest/${sid}`,
         code: 'unknown-guest',

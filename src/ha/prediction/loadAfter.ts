@@ -23,7 +23,7 @@ const nothing: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
 export function targetsAfter(
   nodes: readonly ClusterNode[],
   guestOf: (sid: string) => Guest | undefined,
-  gone: ReadonlySet<string>,
+  offline: ReadonlySet<string>,
   outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
   const arriving = new Map<string, Arrivals>();
@@ -40,7 +40,7 @@ export function targetsAfter(
   // A resource without a known target could move to any node.
   const isOpen = outcomes.some(({ fate, to }) => fate === 'unknown' && to === null);
   return nodes
-    .filter(({ name, online }) => online === true && !gone.has(name))
+    .filter(({ name, online }) => online === true && !offline.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))
     .map(({ name, memoryBytes, maxMemoryBytes, cpuRatio, maxCpu }) => {
       const { count, ...more } = arriving.get(name) ?? nothing;

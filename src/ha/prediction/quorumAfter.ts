@@ -6,14 +6,14 @@ import type { ClusterPicture } from './clusterPicture.ts';
  * lower them when nodes leave. The result is unknown if a vote count was not reported or a node is not in the
  * cluster.
  */
-export function quorumAfter(picture: ClusterPicture, gone: ReadonlySet<string>): WhatIf['quorum'] {
+export function quorumAfter(picture: ClusterPicture, offline: ReadonlySet<string>): WhatIf['quorum'] {
   const { quorum, mode } = picture.cluster;
   const { votes, neededVotes } = quorum;
   const unknown = { votesBefore: votes, votesAfter: null, neededVotes, holds: null };
-  if ([...gone].some((name) => picture.nodes.every((node) => node.name !== name))) return unknown;
+  if ([...offline].some((name) => picture.nodes.every((node) => node.name !== name))) return unknown;
   // A standalone node is its own majority.
   if (mode === 'standalone') {
-    const votesAfter = gone.size === 0 ? 1 : 0;
+    const votesAfter = offline.size === 0 ? 1 : 0;
     return { votesBefore: 1, votesAfter, neededVotes: 1, holds: votesAfter === 1 };
   }
   if (mode !== 'cluster') return unknown;
@@ -22,7 +22,7 @@ export function quorumAfter(picture: ClusterPicture, gone: ReadonlySet<string>):
   if (quorum.state !== 'quorate' || votes === null || neededVotes === null) return unknown;
   let lost = 0;
   for (const node of picture.nodes) {
-    if (!gone.has(node.name)) continue;
+    if (!offline.has(node.name)) continue;
     if (node.online === null || (node.online && node.votes === null)) return unknown;
     if (node.online) lost += node.votes ?? 0;
   }

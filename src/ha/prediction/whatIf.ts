@@ -76,28 +76,28 @@ interface Read {
 
 function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   const { picture, services, ties, missing, unmanaged } = read;
-  const gone = new Set(nodeNames);
-  const lost = [...gone];
+  const offline = new Set(nodeNames);
+  const lost = [...offline];
   const strangers = lost.filter((name) => picture.nodes.every((node) => node.name !== name));
   const unknowns = [...strangers.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
-  const quorum = quorumAfter(picture, gone);
+  const quorum = quorumAfter(picture, offline);
   if (quorum.holds === null && strangers.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
   const { state: fencing } = picture.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
-  const loss = quorum.holds === false ? quorumLoss(picture, gone) : null;
+  const loss = quorum.holds === false ? quorumLoss(picture, offline) : null;
   if (loss !== null && loss.unsure.size > 0)
     unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.unsure].join(', ') }));
-  const placed = quorum.holds === true && !isDisarmed ? placeAll(picture, services, gone) : null;
-  const down = new Set([...gone, ...(loss?.resets ?? [])]);
+  const placed = quorum.holds === true && !isDisarmed ? placeAll(picture, services, offline) : null;
+  const down = new Set([...offline, ...(loss?.resets ?? [])]);
   const outcomes = (
     placed !== null
       ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, ties)
       : picture.resources.map((resource) =>
           loss !== null
-            ? withoutQuorum(resource, gone, loss)
+            ? withoutQuorum(resource, offline, loss)
             : quorum.holds === null
               ? unforeseen(resource)
-              : whileDisarmed(resource, gone),
+              : whileDisarmed(resource, offline),
         )
   )
     .map((outcome) => stopsWithNode(outcome, down, read))
@@ -119,9 +119,9 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
     brokenRules: quorum.holds === true ? brokenRules(picture, outcomes, services.leftOut) : [],
     timeline: timelineOf({
       lost,
-      off: picture.nodes.flatMap(({ name, online }) => (gone.has(name) && online === false ? [name] : [])),
+      off: picture.nodes.flatMap(({ name, online }) => (offline.has(name) && online === false ? [name] : [])),
       quorum,
-      isMasterLost: gone.has(picture.cluster.master.node ?? ''),
+      isMasterLost: offline.has(picture.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],
       isDisarmed,
       outcomes,
@@ -160,9 +160,9 @@ function unforeseen({ sid, name, node }: HaResource): ResourceOutcome {
   return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
 }
 
-function whileDisarmed(resource: HaResource, gone: ReadonlySet<string>): ResourceOutcome {
+function whileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
-  if (node === null || !gone.has(node) || isToRun(resource) === false)
+  if (node === null || !offline.has(node) || isToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };
   const why = predictionMessages.disarmedNotRecovered();
   return { sid, name, from: node, fate: 'waits', to: null, why };

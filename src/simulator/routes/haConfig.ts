@@ -8,7 +8,7 @@ import { ruleErrors } from '../world/ruleErrors.ts';
 import { enumParameter, get, type Route, reply } from './route.ts';
 
 const audit = ['/', 'Sys.Audit'] as const;
-const groupsGone = 'ha groups have been migrated to rules\n';
+const groupsMigratedMessage = 'ha groups have been migrated to rules\n';
 
 type Row = Record<string, unknown>;
 
@@ -37,14 +37,14 @@ export const haConfigRoutes: readonly Route[] = [
     return reply(resourceRow(resource, digestOfSections(view.store.resources)));
   }),
   get('/cluster/ha/groups', audit, ({ view, random }) => {
-    if (areGroupsGone(view)) throw new PveError(500, `cannot index groups: ${groupsGone}`);
+    if (areGroupsMigrated(view)) throw new PveError(500, `cannot index groups: ${groupsMigratedMessage}`);
     const digest = digestOfSections(view.store.groups);
     return reply(
       random.shuffle([...view.store.groups.values()].map((group) => groupRow(group, digest, random))),
     );
   }),
   get('/cluster/ha/groups/{group}', audit, ({ view, parameters, random }) => {
-    if (areGroupsGone(view)) throw new PveError(500, `cannot read group: ${groupsGone}`);
+    if (areGroupsMigrated(view)) throw new PveError(500, `cannot read group: ${groupsMigratedMessage}`);
     const group = view.store.groups.get(parameters.group ?? '');
     if (group === undefined) throw new PveError(500, `no such ha group '${parameters.group}'\n`);
     return reply(groupRow(group, digestOfSections(view.store.groups), random));
@@ -68,7 +68,7 @@ export const haConfigRoutes: readonly Route[] = [
 ];
 
 /** Proxmox VE 9 serves groups only until the HA manager has migrated them to rules. */
-function areGroupsGone({ cluster, store }: ClusterView): boolean {
+function areGroupsMigrated({ cluster, store }: ClusterView): boolean {
   return cluster.release.haRules && store.groups.size === 0;
 }
 

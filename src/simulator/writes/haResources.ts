@@ -17,7 +17,7 @@ const settings: Rules = {
   state: words(...(['started', 'stopped', 'enabled', 'disabled', 'ignored'] satisfies RequestState[])),
 };
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
-const groupsGone = "invalid parameter 'group': ha groups have been migrated to rules\n";
+const groupsMigratedMessage = "invalid parameter 'group': ha groups have been migrated to rules\n";
 
 /** `POST /cluster/ha/resources`; `PUT`, `DELETE`, `…/migrate` and `…/relocate` below `/cluster/ha/resources/{sid}`. */
 export const haResourceRoutes: readonly WriteRoute[] = [
@@ -142,7 +142,7 @@ function fullSid({ view }: WriteContext, sid: string): string {
 /** Groups exist only in Proxmox VE 8, and failback only in 9. */
 function checkReleaseKeys({ params, view }: WriteContext): void {
   const { haRules } = view.cluster.release;
-  if (haRules && params.group !== undefined) throw new PveError(500, groupsGone);
+  if (haRules && params.group !== undefined) throw new PveError(500, groupsMigratedMessage);
   if (!haRules && params.failback !== undefined)
     throw parameterError({
       failback: 'property is not defined in schema and the schema does not allow additional properties',

@@ -96,10 +96,10 @@ class GuestPage extends BasePage implements ConsolePage {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
     const content = guestContent(view, this.#noConsole(), this.#verbs(), this.#haVerbs(), this.#revert());
-    const gone = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
+    const connectionRemoved = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
     return {
       ...content,
-      blocks: this.#connection === undefined ? [gone] : content.blocks,
+      blocks: this.#connection === undefined ? [connectionRemoved] : content.blocks,
       unfit: menuWords(this.#surroundings.model, this.about),
     };
   }

@@ -1,4 +1,4 @@
-import type { NetBoxGone, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
 import { changesBySubject, driftWords, wholes } from './driftWords.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
@@ -22,7 +22,7 @@ export interface ClusterDrift {
   readonly cluster: string;
   readonly entries: readonly DriftEntry[];
   readonly questions: readonly NetBoxQuestion[];
-  readonly gone: readonly NetBoxGone[];
+  readonly orphans: readonly NetBoxOrphan[];
   /** The number of objects that could not be compared or written, including those that all clusters share. */
   readonly failed: number;
   /** Why the cluster was skipped; `null` if it was compared. */
@@ -68,6 +68,6 @@ function clusterOf(name: string): string {
 }
 
 /** Counts a cluster's differences, possible matches and orphans. */
-export function driftCount({ entries, questions, gone }: ClusterDrift): number {
-  return entries.length + questions.length + gone.length;
+export function driftCount({ entries, questions, orphans }: ClusterDrift): number {
+  return entries.length + questions.length + orphans.length;
 }

@@ -28,7 +28,7 @@ export function driftDocument(
     if (problems.length < maxProblems) problems.push({ line: lines.length, message });
     lines.push(text);
   };
-  for (const { cluster, entries, questions, gone, unread } of driftByCluster(difference, [])) {
+  for (const { cluster, entries, questions, orphans, unread } of driftByCluster(difference, [])) {
     const name = plainText(labelOf(`cluster:${cluster}`), 60);
     lines.push(
       '',
@@ -55,7 +55,7 @@ export function driftDocument(
         netboxViewMessages.matchProblem({ object: label, cluster: name, origin }),
       );
     }
-    for (const { vmid, object } of gone) {
+    for (const { vmid, object } of orphans) {
       const label = `${vmid} ${plainText(object, 80)}`;
       add(
         `  ${label}: ${netboxViewMessages.deletedInProxmox()}`,

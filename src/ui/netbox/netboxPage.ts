@@ -142,7 +142,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   #clusterBlock(drift: ClusterDrift): PageBlock {
-    const { cluster, entries, questions, gone, unread } = drift;
+    const { cluster, entries, questions, orphans: gone, unread } = drift;
     const name = this.#label(`cluster:${cluster}`);
     const title = `${name}: ${clusterDriftState(drift).label}`;
     const left = entries.length - shownRows;

@@ -170,7 +170,7 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
 }
 
 function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words: NetBoxWords): ListRow {
-  const { cluster, entries, questions, gone } = drift;
+  const { cluster, entries, questions, orphans: gone } = drift;
   const count = driftCount(drift);
   const name = plainText(words.labelOf(connectionId, `cluster:${cluster}`), 60);
   const state = clusterDriftState(drift);

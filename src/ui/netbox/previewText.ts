@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxGone, NetBoxQuestion } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxOrphan, NetBoxQuestion } from '../../contract/netboxReport.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Describes the effects of adopting or deleting a NetBox object. */
@@ -27,7 +27,7 @@ function changeText({ action, kind, object, fields }: NetBoxChange): string {
 }
 
 /** Lists what NetBox deletes along with a VM, and which addresses stay. */
-export function deletionText({ deletes, keeps = [] }: NetBoxGone): string {
+export function deletionText({ deletes, keeps = [] }: NetBoxOrphan): string {
   if (deletes === undefined) return netboxViewMessages.deletesAllParts();
   const names = (list: readonly string[]): string => list.map((name) => plainText(name, 200)).join(', ');
   return [

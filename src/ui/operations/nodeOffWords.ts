@@ -61,14 +61,14 @@ function quorumOutlook(
   if (picture?.cluster.mode === 'standalone') return null;
   if (picture?.cluster.quorum.state === 'notQuorate')
     return { holds: false, text: nodeImpactMessages.noQuorumNow() };
-  const gone = new Set([node]);
+  const offlineNodes = new Set([node]);
   const isCurrent = picture !== null && model.lastKnown(clusterId) === null;
   const { holds, votesAfter, neededVotes } = isCurrent
-    ? quorumAfter(picture, gone)
+    ? quorumAfter(picture, offlineNodes)
     : { holds: null, votesAfter: null, neededVotes: null };
   if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
   if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
-  const resets = picture === null ? [] : [...quorumLoss(picture, gone).resets].map((name) => nameText(name));
+  const resets = picture === null ? [] : [...quorumLoss(picture, offlineNodes).resets].map((name) => nameText(name));
   const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
   return {
     holds,

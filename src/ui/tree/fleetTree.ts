@@ -199,7 +199,7 @@ class ModelTree implements FleetTree {
       const after = this.#lists.children(id);
       if (sameList(before, after)) continue;
       this.#children.set(id, after);
-      this.#forgetGone(before, after);
+      this.#evictRemoved(before, after);
       differing.add(id);
     }
     for (const id of rows) {
@@ -233,7 +233,7 @@ class ModelTree implements FleetTree {
     else known.add(id);
   }
 
-  #forgetGone(before: readonly string[], after: readonly string[]): void {
+  #evictRemoved(before: readonly string[], after: readonly string[]): void {
     const present = new Set(after);
     for (const id of before) if (!present.has(id)) this.#forgetBranch(id);
   }

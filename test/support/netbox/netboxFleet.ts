@@ -131,7 +131,7 @@ export async function update(
     const { plan } = await compareWithNetBox({
       client,
       config: { ...config, mappings: { ...config.mappings, ...options.answers } },
-      previewsAllGone: options.isDryRun === true,
+      previewsAllOrphans: options.isDryRun === true,
       fleet: { refresh: async () => source.records, readParts: async (records) => ({ ...source, records }) },
       changed: options.changed === undefined ? null : new Set(options.changed),
       adopts: (key, isAsked) =>
@@ -142,7 +142,7 @@ export async function update(
       options.isDryRun === true
         ? null
         : await writePlan(
-            options.sweep === undefined ? plan : sweepPlan(plan.gone, options.sweep === 'delete', plan),
+            options.sweep === undefined ? plan : sweepPlan(plan.orphans, options.sweep === 'delete', plan),
             client,
             {
               clock: systemClock,

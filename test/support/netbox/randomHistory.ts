@@ -310,10 +310,10 @@ export class RandomHistory {
     );
     this.counts.syncs += 1;
     this.counts.questions += plan.questions.length;
-    if (second.plan.gone.length > 0 && this.#random() < 0.5) {
+    if (second.plan.orphans.length > 0 && this.#random() < 0.5) {
       this.log.push('sweep');
       await run({ sweep: 'mark' });
-      for (const { id } of (await run({ sweep: 'delete' })).plan.gone) {
+      for (const { id } of (await run({ sweep: 'delete' })).plan.orphans) {
         assert.ok(
           !this.#guests.some(({ vm }) => vm === id),
           `VM ${id} was deleted although its guest exists`,

@@ -69,7 +69,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   async isEffectVisible(): Promise<boolean> {
     const { verb, options, context } = this.#of;
     const now = await this.#read();
-    if (now === null) return verb.isSoWhenGone === true;
+    if (now === null) return verb.succeedsWhenGone === true;
     const sent = this.#sent(null);
     return verb.isNoted?.(now, options, sent) === true || verb.isSo(now, options, context.cluster.api, sent);
   }
@@ -90,7 +90,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     }
     const now = await this.#read();
     if (now === null)
-      return verb.isSoWhenGone === true
+      return verb.succeedsWhenGone === true
         ? reached(verb.done(options), call)
         : unknown(operationStepMessages.subjectVanished({ subject: this.#label }));
     const sent = this.#sent(call);

@@ -98,7 +98,7 @@ export interface Verb<Of extends Subject, Options> {
   /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */
   wayOut?(subject: Of, options: Options, sent: SentOperation): string | null;
   /** Whether the intended state is that the subject no longer exists. */
-  readonly isSoWhenGone?: boolean;
+  readonly succeedsWhenGone?: boolean;
   /** Whether it leaves no state to check, so that its task alone decides. */
   readonly isJudgedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */

@@ -1,11 +1,11 @@
 import type { NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { confirmGone } from '../../netbox/goneGuests.ts';
+import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
 import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
-import type { GoneOfCluster } from './goneNotices.ts';
+import type { ClusterOrphans } from './goneNotices.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
@@ -18,7 +18,7 @@ export interface ComparedJob {
   /** The part of the plan that the job writes. */
   readonly part: NetBoxPlan;
   /** By cluster. */
-  readonly gone: ReadonlyMap<string, GoneOfCluster>;
+  readonly orphans: ReadonlyMap<string, ClusterOrphans>;
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
 }
 
@@ -54,9 +54,9 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
       endpoints.get(key)?.id === request.registered.get(key) &&
       !unread.some(({ cluster }) => cluster === key),
   );
-  const gone = await confirmGone(plan.gone, fleet.paths);
-  const goneOf = (key: string): GoneOfCluster => ({
-    gone: gone.filter(({ cluster }) => cluster === key),
+  const orphans = await confirmOrphans(plan.orphans, fleet.paths);
+  const orphansOf = (key: string): ClusterOrphans => ({
+    orphans: orphans.filter(({ cluster }) => cluster === key),
     isSweepOn: endpoints.get(key)?.isSweepOn === true,
   });
   const part = new StagedPlan(plan).take((change) => {
@@ -69,6 +69,6 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
     plan,
     part,
     endpoints,
-    gone: new Map(clusters.map((key) => [key, goneOf(key)])),
+    orphans: new Map(clusters.map((key) => [key, orphansOf(key)])),
   };
 }

@@ -1,4 +1,4 @@
-import type { GoneGuest } from '../../../netbox/plan.ts';
+import type { OrphanedVm } from '../../../netbox/plan.ts';
 import { sweepCodeOf } from '../../netbox/goneGuests.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
@@ -7,8 +7,8 @@ import { syncStageMessages } from './syncStageMessages.ts';
 const longestNames = 250;
 
 /** The orphaned VMs of one cluster. */
-export interface GoneOfCluster {
-  readonly gone: readonly GoneGuest[];
+export interface ClusterOrphans {
+  readonly orphans: readonly OrphanedVm[];
   /** Whether _Delete orphan VMs_ is on in the plugin's settings. */
   readonly isSweepOn: boolean;
 }
@@ -19,20 +19,20 @@ type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
  * Tracks the orphaned VMs that jobs have reported. A job marks them only if an earlier job logged exactly the same
  * list.
  */
-export class GoneNotices {
+export class OrphanTracker {
   /** By NetBox and cluster. */
   readonly #named = new Map<string, { readonly code: string | null; readonly job: string }>();
 
   /** Whether this job should mark the orphans. */
-  isDue(requester: Requester, { gone, isSweepOn }: GoneOfCluster): boolean {
+  isDue(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): boolean {
     const named = this.#named.get(keyOf(requester));
     if (!isSweepOn || named === undefined || requester.job === null) return false;
-    return named.job !== requester.job && named.code === sweepCodeOf(unmarkedOf(gone));
+    return named.job !== requester.job && named.code === sweepCodeOf(unmarkedOf(orphans));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
-  tell(requester: Requester, { gone, isSweepOn }: GoneOfCluster): string[] {
-    const unmarked = unmarkedOf(gone);
+  tell(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): string[] {
+    const unmarked = unmarkedOf(orphans);
     this.forget(requester);
     if (unmarked.length === 0) return [];
     const sync = `proxbox-aggregator sync --cluster ${requester.cluster}`;
@@ -43,7 +43,7 @@ export class GoneNotices {
     return [
       isSweepOn && requester.job !== null
         ? syncStageMessages.orphansToMark({ names })
-        : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(gone)}` }),
+        : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(orphans)}` }),
     ];
   }
 
@@ -54,16 +54,16 @@ export class GoneNotices {
 }
 
 /** Returns the job log line about the VMs that were marked. */
-export function markedText(marked: readonly GoneGuest[]): string {
+export function markedText(marked: readonly OrphanedVm[]): string {
   return syncStageMessages.orphansMarked({ names: namesOf(marked) });
 }
 
 /** Returns the orphans that are not marked yet. */
-export function unmarkedOf(gone: readonly GoneGuest[]): GoneGuest[] {
-  return gone.filter(({ isMarked }) => !isMarked);
+export function unmarkedOf(orphans: readonly OrphanedVm[]): OrphanedVm[] {
+  return orphans.filter(({ isMarked }) => !isMarked);
 }
 
-function namesOf(guests: readonly GoneGuest[]): string {
+function namesOf(guests: readonly OrphanedVm[]): string {
   return guests.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
 }
 

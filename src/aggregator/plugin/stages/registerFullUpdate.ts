@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type FullUpdateQuery, fullUpdateRoutes } from '../../../contract/plugin/stageRoutes.ts';
-import type { Change, GoneGuest } from '../../../netbox/plan.ts';
+import type { Change, OrphanedVm } from '../../../netbox/plan.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
@@ -18,7 +18,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 interface FullUpdateResult extends StageResult {
   readonly errors: readonly string[];
   /** Only in a dry run: the VMs whose guests no longer exist. */
-  readonly orphans?: readonly GoneGuest[];
+  readonly orphans?: readonly OrphanedVm[];
 }
 
 /**
@@ -133,7 +133,7 @@ async function previewAll(
   // Keyed, because the plans of several clusters can create the same tag or platform.
   const actions = new Map<string, Change['action']>();
   const warnings = new Set([syncStageMessages.dryRun()]);
-  const orphans: GoneGuest[] = [];
+  const orphans: OrphanedVm[] = [];
   const errors: string[] = [];
   runner.noteNewJob();
   for (const request of requests.filter(({ stage }) => stage === stageOrder[0])) {
@@ -166,7 +166,7 @@ function isDryRun({ dry_run: value }: FullUpdateQuery): boolean {
   return value !== undefined && !/^(false|f|0|no|n|off)$/i.test(value);
 }
 
-function orphanRow({ id, label, cluster, vmid }: GoneGuest) {
+function orphanRow({ id, label, cluster, vmid }: OrphanedVm) {
   return { netbox_id: id, name: label, cluster, vmid };
 }
 

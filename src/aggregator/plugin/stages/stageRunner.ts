@@ -4,11 +4,11 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { sweepPlan } from '../../../netbox/gone.ts';
-import type { GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
+import type { OrphanedVm, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { confirmGone } from '../../netbox/goneGuests.ts';
+import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
@@ -16,7 +16,7 @@ import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { type ComparedJob, compareJob } from './comparedJob.ts';
-import { GoneNotices, type GoneOfCluster, markedText, unmarkedOf } from './goneNotices.ts';
+import { OrphanTracker, type ClusterOrphans, markedText, unmarkedOf } from './goneNotices.ts';
 import { type HeldNetBox, JobHold } from './jobHold.ts';
 import { fullUpdateOf, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
@@ -36,7 +36,7 @@ export interface StageRunnerOptions {
 /** The changes that a full update would write for one cluster, and the cluster's orphaned VMs. */
 export interface ClusterPreview {
   readonly plan: NetBoxPlan;
-  readonly orphans: readonly GoneGuest[];
+  readonly orphans: readonly OrphanedVm[];
 }
 
 interface Comparison {
@@ -57,7 +57,7 @@ interface JobMemory {
   /** Comparisons for stage-by-stage writes, by cluster and options. */
   readonly comparisons: Map<string, Comparison>;
   /** By cluster, from its last comparison. */
-  readonly gone: Map<string, GoneOfCluster>;
+  readonly orphans: Map<string, ClusterOrphans>;
   /** The plugin's endpoint of each cluster that was compared. */
   readonly endpoints: Map<string, PluginEndpoint>;
   /** Keys of the clusters whose last stage has ended. */
@@ -79,7 +79,7 @@ interface Turn extends HeldNetBox<JobMemory> {
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
-  readonly #notices = new GoneNotices();
+  readonly #notices = new OrphanTracker();
   /**
    * The first cluster of the last full update. Cleared when a job starts the same way, and restored if that job is a
    * full update too.
@@ -95,7 +95,7 @@ export class StageRunner implements Disposable {
       newMemory: () => ({
         written: null,
         comparisons: new Map(),
-        gone: new Map(),
+        orphans: new Map(),
         endpoints: new Map(),
         ended: new Set(),
       }),
@@ -134,7 +134,7 @@ export class StageRunner implements Disposable {
       const turn = { ...held, request, onProgress };
       const result =
         (choice === null ? await this.#shareOfJob(turn) : null) ?? (await this.#writeStage(turn));
-      const ofGone = stage === 'virtual-machines' && choice === null ? [await this.#seeToGone(turn)] : [];
+      const orphanResults = stage === 'virtual-machines' && choice === null ? [await this.#handleOrphans(turn)] : [];
       const ofHardware =
         stage === 'network-interfaces' && choice === null ? await this.#discover(turn, signal) : [];
       const { scope, ended } = held.memory;
@@ -142,7 +142,7 @@ export class StageRunner implements Disposable {
       const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
       if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? this.#fullUpdateBeganWith;
       mayGoOn = !isOver && (choice?.object ?? null) === null;
-      return sumOf([result, ...ofGone, ...ofHardware]);
+      return sumOf([result, ...orphanResults, ...ofHardware]);
     } catch (error) {
       mayGoOn = error instanceof ClusterFailure && held.memory.written !== null;
       throw error;
@@ -165,7 +165,7 @@ export class StageRunner implements Disposable {
       const { staged } = await this.#compare({ ...held, request, onProgress: () => undefined });
       return {
         plan: staged.take((change) => stageOf(change) !== null),
-        orphans: held.memory.gone.get(request.cluster)?.gone ?? [],
+        orphans: held.memory.orphans.get(request.cluster)?.orphans ?? [],
       };
     } finally {
       signal.removeEventListener('abort', stop);
@@ -206,7 +206,7 @@ export class StageRunner implements Disposable {
     if (scope === null) return;
     const job = isRepeated && isDeepStrictEqual(scope, full) ? expected : await compare(scope);
     if (job === null) return;
-    for (const [cluster, gone] of job.gone) memory.gone.set(cluster, gone);
+    for (const [cluster, orphans] of job.orphans) memory.orphans.set(cluster, orphans);
     for (const [cluster, endpoint] of job.endpoints) memory.endpoints.set(cluster, endpoint);
     memory.written = new WrittenJob(job.scope, job.plan, await this.#write(turn, job.part, newRun()));
     if (isDeepStrictEqual(scope, full)) memory.fullUpdateBeganWith = request.cluster;
@@ -250,17 +250,17 @@ export class StageRunner implements Disposable {
   }
 
   /** Reports or marks the orphaned VMs. */
-  async #seeToGone(turn: Turn): Promise<StageResult> {
+  async #handleOrphans(turn: Turn): Promise<StageResult> {
     const { request, memory } = turn;
-    const found = (): GoneOfCluster => {
-      const { gone = [], isSweepOn = false } = memory.gone.get(request.cluster) ?? {};
-      return { gone, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
+    const found = (): ClusterOrphans => {
+      const { orphans = [], isSweepOn = false } = memory.orphans.get(request.cluster) ?? {};
+      return { orphans, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
     };
     const isDue = (): boolean => this.#notices.isDue(request, found());
     // The job's comparison may be outdated by now.
     const fresh = isDue() ? await this.#compare(turn) : null;
     if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#notices.tell(request, found()) };
-    const due = unmarkedOf(found().gone);
+    const due = unmarkedOf(found().orphans);
     const outcome = await this.#write(turn, sweepPlan(due, false, fresh.plan), fresh.run);
     const marked = due.filter(({ id }) =>
       outcome.written.some((change) => change.kind === 'vm' && change.id === id),
@@ -288,8 +288,8 @@ export class StageRunner implements Disposable {
       );
     for (const [key, endpoint] of endpoints) memory.endpoints.set(key, endpoint);
     if (choice === null)
-      memory.gone.set(cluster, {
-        gone: await confirmGone(plan.gone, fleet.paths),
+      memory.orphans.set(cluster, {
+        orphans: await confirmOrphans(plan.orphans, fleet.paths),
         isSweepOn: endpoints.get(cluster)?.isSweepOn === true,
       });
     return {

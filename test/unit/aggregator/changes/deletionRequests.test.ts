@@ -47,8 +47,8 @@ describe('deletion requests', () => {
     // Configuration writes, such as tagging, take effect.
     cluster.onWrite = async ({ path, params }) => {
       const old = cluster.answers.get(path) as Record<string, unknown>;
-      const { digest: _digest, delete: gone, ...values } = params;
-      const { [String(gone ?? '')]: _gone, ...kept } = old;
+      const { digest: _digest, delete: deleted, ...values } = params;
+      const { [String(deleted ?? '')]: _gone, ...kept } = old;
       cluster.set(path, { ...kept, ...values });
       return null;
     };

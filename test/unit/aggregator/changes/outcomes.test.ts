@@ -298,7 +298,7 @@ describe('the outcome of a destroy', () => {
     await harness.approved();
   });
 
-  const gone = (): void => harness.cluster.change(105, null);
+  const deleted = (): void => harness.cluster.change(105, null);
   const ended = async (exitstatus: string | undefined, then: () => void = () => undefined) => {
     await harness.service.executor.execute(1, tom, target);
     then();
@@ -309,7 +309,7 @@ describe('the outcome of a destroy', () => {
   };
 
   it('is done with warnings when disks may remain', async () => {
-    const end = await ended('WARNINGS: 1', gone);
+    const end = await ended('WARNINGS: 1', deleted);
     assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
     assert.match(
       end.text,
@@ -323,7 +323,7 @@ describe('the outcome of a destroy', () => {
   it('lists the disks that Proxmox could not remove, even when the task ends with OK', async () => {
     const line = "Could not remove disk 'local-lvm:vm-105-disk-0', check manually: lvremove error";
     harness.cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, [{ n: 1, t: line }]);
-    const end = await ended('OK', gone);
+    const end = await ended('OK', deleted);
     assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
     assert.match(
       end.text,
@@ -333,7 +333,7 @@ describe('the outcome of a destroy', () => {
 
   it('is a success when the guest is gone, whatever the task status', async () => {
     for (const status of ['cleanup of replication failed', undefined]) {
-      const end = await ended(status, gone);
+      const end = await ended(status, deleted);
       assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
       harness = new DeletionHarness();
       await harness.approved();
@@ -426,7 +426,7 @@ describe('the outcome of a destroy', () => {
   it('waits for an unreadable guest after its task failed', async () => {
     const status = harness.cluster.answers.get('/cluster/status');
     const end = await ended('got timeout', () => {
-      gone();
+      deleted();
       harness.cluster.hidden.add(105);
       harness.cluster.set('/cluster/status', error('no answer in time'));
     });
@@ -455,7 +455,7 @@ describe('the outcome of a destroy', () => {
     const execution = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(3_000);
     assert.equal((await execution).state, 'executing');
-    gone();
+    deleted();
     harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
     await harness.clock.advance(5_000);
     assert.deepEqual(
@@ -470,7 +470,7 @@ describe('the outcome of a destroy', () => {
     const execution = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(3_000);
     assert.equal((await execution).state, 'executing');
-    gone();
+    deleted();
     await harness.clock.advance(3_000);
     assert.equal((await harness.record()).state, 'succeeded');
   });

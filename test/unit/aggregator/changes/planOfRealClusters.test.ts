@@ -489,9 +489,9 @@ describe('a plan', () => {
       grant(['VM.Config.Disk'], { '/storage/local-lvm': { 'Datastore.Audit': 1 } });
       const larger = update({ disks: [{ key: 'scsi0', size_gib: 64 }] });
       assert.deepEqual(await codesOf(larger), ['token_lacks_privilege'], 'no privilege to enlarge the disk');
-      const gone: IntentDiff = { op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } };
+      const deleted: IntentDiff = { op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } };
       assert.ok(
-        (await codesOf(gone)).includes('token_lacks_privilege'),
+        (await codesOf(deleted)).includes('token_lacks_privilege'),
         'a request that could never be done',
       );
     });
@@ -577,10 +577,10 @@ describe('a plan', () => {
       assert.deepEqual(renamed?.calls[0]?.params, { name: 'db-new', digest: 'd' });
       cluster.setConfig('pve1', 'qemu', 105, { digest: 'd' });
       assert.equal((await plan(meant('update', { name: 'vm-105' })))[0]?.no_change, true, 'without a name');
-      const [gone] = await plan(
+      const [deleted] = await plan(
         asNetBoxMeans({ op: 'delete', kind: 'qemu', name: 'db (2)', payload: { vmid: 105, name: 'db (2)' } }),
       );
-      assert.equal(gone?.reason, 'delete_routed_to_deletion_request');
+      assert.equal(deleted?.reason, 'delete_routed_to_deletion_request');
       const [made] = await plan(meant('create', { name: 'db (2)' }));
       assert.match(made?.message ?? '', messagePattern(intentValidationMessages.invalidGuestName));
     });

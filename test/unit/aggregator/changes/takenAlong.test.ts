@@ -61,9 +61,9 @@ describe('the side effects of a destroy', () => {
     ];
 
     it('depend on the installed HA version', async () => {
-      const gone = `removed: ${preflightMessages.emptyRuleDeleted({ rule: 'keep-db' })}`;
+      const deleted = `removed: ${preflightMessages.emptyRuleDeleted({ rule: 'keep-db' })}`;
       for (const newer of ['5.0.7', '5.0.10', '5.1.0-1'])
-        assert.equal(await ruleWith(version(newer)), gone, newer);
+        assert.equal(await ruleWith(version(newer)), deleted, newer);
       for (const older of ['5.0.6', '5.0.4-2', '4.0.7'])
         assert.match(
           await ruleWith(version(older)),

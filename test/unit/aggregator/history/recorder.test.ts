@@ -142,8 +142,8 @@ describe("a cluster's timeline", () => {
     await fleet.see(
       fleetWith({ guests: [buildGuest(101), buildGuest(103)], resources: [buildResource(101)] }),
     );
-    const gone = (await fleet.events()).filter(({ to }) => to === 'removed');
-    assert.deepEqual(gone.map(({ subject, name }) => `${subject} ${name}`).sort(), [
+    const removed = (await fleet.events()).filter(({ to }) => to === 'removed');
+    assert.deepEqual(removed.map(({ subject, name }) => `${subject} ${name}`).sort(), [
       'guest:102 guest-102',
       'vm:102 guest-102',
     ]);

@@ -257,11 +257,11 @@ for (const [place, start] of placesWithPlugin())
         () => new Uint8Array(),
       );
       const options = { clock: systemClock, message: 'a test', onWritten: () => undefined };
-      const { failed } = await writePlan(sweepPlan(plan.gone, false, plan), client, options).finally(() =>
+      const { failed } = await writePlan(sweepPlan(plan.orphans, false, plan), client, options).finally(() =>
         client.dispose(),
       );
       assert.deepEqual(failed, []);
-      await netbox.remove('/virtualization/virtual-machines/', plan.gone[0]?.id ?? 0);
+      await netbox.remove('/virtualization/virtual-machines/', plan.orphans[0]?.id ?? 0);
       assert.deepEqual(await inside(), {});
     });
   });

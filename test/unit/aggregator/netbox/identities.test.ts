@@ -36,7 +36,7 @@ for (const [place, start] of places())
       const { outcome, plan } = await update(netbox, renamed, { adopt: ['cluster:production'] });
       assert.deepEqual(outcome?.failed, []);
       assert.deepEqual(
-        plan.gone.map(({ cluster, vmid }) => [cluster, vmid]),
+        plan.orphans.map(({ cluster, vmid }) => [cluster, vmid]),
         [['production', 103]],
       );
       assert.deepEqual(await namesOf(netbox, vms), ['db', 'web', 'web (2)']);
@@ -130,7 +130,7 @@ for (const [place, start] of placesWithPlugin())
       const { plan, outcome } = await update(netbox, fleet);
       assert.deepEqual([outcome?.failed, plan.questions, plan.problems], [[], [], []]);
       assert.deepEqual(
-        plan.gone.map(({ vmid, label }) => [vmid, label]),
+        plan.orphans.map(({ vmid, label }) => [vmid, label]),
         [[109, 'old']],
       );
       assert.deepEqual(await namesOf(netbox, vms), ['old', 'shop', 'web']);

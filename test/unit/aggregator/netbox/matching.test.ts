@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { confirmGone } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import { confirmOrphans } from '../../../../src/aggregator/netbox/goneGuests.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import {
@@ -131,8 +131,8 @@ describeOnNetBox('matching', (use, isReal) => {
       custom_fields: { proxmox_vm_id: null },
     });
     assert.deepEqual(
-      (await confirmGone((await update(netbox, fleet)).plan.gone, [clusterWithoutFreeVmids])).map(
-        (gone) => gone.id,
+      (await confirmOrphans((await update(netbox, fleet)).plan.orphans, [clusterWithoutFreeVmids])).map(
+        (orphans) => orphans.id,
       ),
       [id],
     );
@@ -144,12 +144,12 @@ describeOnNetBox('matching', (use, isReal) => {
     await update(netbox, fleet('a'));
     const { id } = await netbox.named(vms, 'web');
     const open = await update(netbox, fleet('b'));
-    assert.deepEqual([questionsOf(open), open.plan.gone, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
+    assert.deepEqual([questionsOf(open), open.plan.orphans, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
     await settle(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
     assert.deepEqual(questionsOf(await update(netbox, fleet('b'))), []);
     await settle(netbox, fleet('c'), { answers: { 'prod/101': 'new' } });
     const after = await update(netbox, fleet('c'));
-    assert.deepEqual([questionsOf(after), after.plan.gone.map((gone) => gone.id)], [[], [id]]);
+    assert.deepEqual([questionsOf(after), after.plan.orphans.map((orphans) => orphans.id)], [[], [id]]);
   });
 
   it('moves the VM of a guest that moved to another cluster, and asks while the former cluster is not read', async () => {
@@ -162,7 +162,7 @@ describeOnNetBox('matching', (use, isReal) => {
     const { id } = await netbox.named(vms, 'cad');
     assert.deepEqual(questionsOf(await update(netbox, edge({ 205: guest }))), [['vm:edge/205', id]]);
     const { plan } = await settle(netbox, joined(fleetOf(), edge({ 205: guest })));
-    assert.deepEqual([plan.gone, (await netbox.all(vms)).length], [[], 1]);
+    assert.deepEqual([plan.orphans, (await netbox.all(vms)).length], [[], 1]);
     const { id: cluster, scope_id: site } = await netbox.named(clusters, 'edge');
     assert.deepEqual(await valuesOf(netbox, vms, id, 'cluster', 'site'), [cluster, site]);
     const vlan = plain((await netbox.all(cards))[0]?.untagged_vlan);
@@ -234,7 +234,7 @@ describeOnNetBox('matching', (use, isReal) => {
     await update(netbox, fleetOf({ nodes: twoNodes, guests }));
     const fleet = fleetOf({ guests: { ...guests, 901: { template: true } } });
     const { plan } = await update(netbox, fleet, { config: { includeTemplates: false } });
-    assert.deepEqual([remarkLabels(plan), plan.changes, plan.gone], [['pve2'], [], []]);
+    assert.deepEqual([remarkLabels(plan), plan.changes, plan.orphans], [['pve2'], [], []]);
   });
 });
 

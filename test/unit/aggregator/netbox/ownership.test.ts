@@ -72,14 +72,14 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     const { id, primary_ip4: primary } = await netbox.named(vms, 'guest-101');
     await netbox.change(addresses, Number(plain(primary)), { description: 'In the firewall' });
     await update(netbox, fleetOf(), { sweep: 'mark' });
-    const preview = async () => (await update(netbox, fleetOf(), { isDryRun: true })).plan.gone;
+    const preview = async () => (await update(netbox, fleetOf(), { isDryRun: true })).plan.orphans;
     const code = sweepCodeOf(await preview());
     const parent = { parent_object_type: 'virtualization.virtualmachine', parent_object_id: id };
     await netbox.put(paths.services, { ...parent, name: 'ssh', protocol: 'tcp', ports: [22] });
-    const gone = await preview();
-    assert.notEqual(sweepCodeOf(gone), code);
+    const orphans = await preview();
+    assert.notEqual(sweepCodeOf(orphans), code);
     assert.deepEqual(
-      gone[0]?.deletion.deletes.map((text) => text.replace(/ \(TCP.*/i, '')),
+      orphans[0]?.deletion.deletes.map((text) => text.replace(/ \(TCP.*/i, '')),
       [
         'disk scsi0',
         'interface net0',

@@ -223,7 +223,7 @@ for (const [place, start] of placesWithPlugin())
         );
         const withoutAdded = await update(netbox, fleetWith(blocks), { isDryRun: true });
         assert.deepEqual(
-          withoutAdded.plan.gone.map(({ label }) => label),
+          withoutAdded.plan.orphans.map(({ label }) => label),
           ['added'],
         );
 

@@ -514,7 +514,7 @@ for (const [place, start] of places())
         ['update shop', 'update 10.1.0.102/16 on shop', 'remove shop scsi0'],
       );
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['db', 'shop', 'shop (2)']);
-      assert.deepEqual(plan.gone, []);
+      assert.deepEqual(plan.orphans, []);
       const rest = await update(netbox, changed);
       assert.deepEqual(
         rest.plan.changes.map(({ key, fields }) => [key, fields.map(({ field }) => field)]),
@@ -545,13 +545,13 @@ for (const [place, start] of places())
       const { plan } = await update(netbox, fleetOf({ guests: { 101: {} } }));
       assert.deepEqual(plan.changes, []);
       assert.deepEqual(
-        plan.gone.map(({ cluster, vmid, label, isMarked }) => [cluster, vmid, label, isMarked]),
+        plan.orphans.map(({ cluster, vmid, label, isMarked }) => [cluster, vmid, label, isMarked]),
         [['prod', 102, 'guest-102', false]],
       );
       for (const cluster of [
         { quorum: { state: 'notQuorate' as const } },
         { sections: { resources: { droppedRows: 1 } } },
       ])
-        assert.deepEqual((await update(netbox, fleetOf({ cluster, guests: { 101: {} } }))).plan.gone, []);
+        assert.deepEqual((await update(netbox, fleetOf({ cluster, guests: { 101: {} } }))).plan.orphans, []);
     });
   });

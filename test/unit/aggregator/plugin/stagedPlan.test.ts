@@ -41,7 +41,7 @@ const plan: NetBoxPlan = {
   changes,
   releases: [],
   questions: [],
-  gone: [],
+  orphans: [],
   problems: [],
   remarks: [],
   ids: new Map(),

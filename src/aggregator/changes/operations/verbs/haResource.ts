@@ -94,7 +94,7 @@ export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_
   done: () => haStepMessages.removed(),
   already: () => haStepMessages.notManaged(),
   isNoted: ({ entry }) => entry === null,
-  isSoWhenGone: true,
+  succeedsWhenGone: true,
   // While HA is disarmed, the resource's status row is not removed.
   isSo: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
   isSettled: hasNodeLetGo,
