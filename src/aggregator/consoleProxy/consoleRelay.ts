@@ -30,13 +30,13 @@ export function relay(
     onEnd(who);
   };
   const beat = (): void => {
-    let isHeard = false;
+    let gotPong = false;
     visitor.once('pong', () => {
-      isHeard = true;
+      gotPong = true;
     });
     visitor.ping();
     heartbeat = clock.setTimeout(() => {
-      if (isHeard) beat();
+      if (gotPong) beat();
       else visitor.terminate();
     }, heartbeatMs);
   };
