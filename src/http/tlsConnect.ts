@@ -119,7 +119,7 @@ export function createConnector(
           callback(error, null);
           return;
         }
-        const why = proof.judge(socket);
+        const why = proof.verify(socket);
         if (why === null) {
           first = index;
           callback(null, socket);
@@ -143,25 +143,25 @@ type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: 
 interface Proof {
   /** Returns the CAs for the handshake, or `null` if there are none of this kind. */
   readonly context: () => tls.SecureContext | null;
-  readonly judge: (socket: tls.TLSSocket) => CertificateRefused | null;
+  readonly verify: (socket: tls.TLSSocket) => CertificateRefused | null;
 }
 
 const nodeContext = lazy(() => createClientContext());
 const verified: readonly Proof[] = [
-  { context: nodeContext, judge: judgeAuthorized },
-  { context: systemContext, judge: judgeAuthorized },
+  { context: nodeContext, verify: verifyAuthorized },
+  { context: systemContext, verify: verifyAuthorized },
 ];
 
 function proofsOf(trust: TlsTrust): readonly Proof[] {
   switch (trust.mode) {
     case 'notVerified':
-      return [{ context: nodeContext, judge: () => null }];
+      return [{ context: nodeContext, verify: () => null }];
     case 'pinned':
-      return [{ context: nodeContext, judge: (socket) => judgePin(socket, trust.fingerprint) }];
+      return [{ context: nodeContext, verify: (socket) => verifyPin(socket, trust.fingerprint) }];
     case 'customCa':
-      return [{ context: contextOf(trust.caPem), judge: judgeAuthorized }];
+      return [{ context: contextOf(trust.caPem), verify: verifyAuthorized }];
     case 'clusterCa':
-      return [{ context: contextOf(trust.caPem), judge: judgeNode }, ...verified];
+      return [{ context: contextOf(trust.caPem), verify: verifyClusterNode }, ...verified];
     case 'verified':
       return verified;
   }
@@ -179,7 +179,7 @@ function lazy<T>(make: () => T): () => T {
   };
 }
 
-function judgePin(socket: tls.TLSSocket, fingerprint: string): CertificateRefused | null {
+function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRefused | null {
   // Node returns it only once. Reading the other fields takes a quarter as long as the handshake, so that is done
   // only on a mismatch.
   const certificate = socket.getPeerX509Certificate();
@@ -192,13 +192,13 @@ function judgePin(socket: tls.TLSSocket, fingerprint: string): CertificateRefuse
 }
 
 /** The host name is checked last, so a name mismatch implies a valid CA signature. */
-function judgeNode(socket: tls.TLSSocket): CertificateRefused | null {
+function verifyClusterNode(socket: tls.TLSSocket): CertificateRefused | null {
   const reason: unknown = socket.authorizationError;
   const code = reason instanceof Error && 'code' in reason ? reason.code : reason;
-  return code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? null : judgeAuthorized(socket);
+  return code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? null : verifyAuthorized(socket);
 }
 
-function judgeAuthorized(socket: tls.TLSSocket): CertificateRefused | null {
+function verifyAuthorized(socket: tls.TLSSocket): CertificateRefused | null {
   if (socket.authorized) return null;
   const reason: unknown = socket.authorizationError;
   const text = reason instanceof Error ? reason.message : String(reason ?? 'not trusted');

@@ -206,8 +206,8 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
       const order =
         own.length === 1 ? first.sent.order(first.vmid) : runOf({ simulator, request: send }, steps, { atOnce: 2 });
-      const judged = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
-      return { name, order, parts: judged, maxTasks: 1 };
+      const checkedParts = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
+      return { name, order, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
     const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scene => {

@@ -12,7 +12,7 @@ export type Seen = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
 export type Said = 'well' | 'warnings' | 'error' | 'nothing';
 
 /** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
-export function judgeOutcome(seen: Seen, said: Said): Outcome {
+export function deriveOutcome(seen: Seen, said: Said): Outcome {
   switch (seen) {
     case 'all':
       return said === 'warnings' || said === 'error' ? 'done_with_warnings' : 'done';
@@ -57,7 +57,7 @@ export function endWith(
   message: string,
   reason: string | null | undefined = undefined,
 ): ChangeEnd {
-  const outcome = judgeOutcome(seen, said);
+  const outcome = deriveOutcome(seen, said);
   const { status, reason: usual } = published[outcome];
   return { outcome, status, reason: reason === undefined ? usual : reason, message };
 }

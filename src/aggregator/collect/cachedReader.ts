@@ -52,7 +52,7 @@ interface Answer {
  */
 export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
-  readonly #judged: VerifiedReader;
+  readonly #verified: VerifiedReader;
   readonly #clock: Clock;
   readonly #rounds: RoundsPace;
   readonly #entries = new Map<PveListName, CacheEntry>();
@@ -61,7 +61,7 @@ export class CachedReader implements ClusterReader, Disposable {
 
   constructor(reader: PveClusterReader, clock: Clock, rounds: RoundsPace) {
     this.#reader = reader;
-    this.#judged = new VerifiedReader(reader, clock);
+    this.#verified = new VerifiedReader(reader, clock);
     this.#clock = clock;
     this.#rounds = rounds;
     reader.onDidRead((event) => this.#note(event));
@@ -94,7 +94,7 @@ export class CachedReader implements ClusterReader, Disposable {
     if (!isAnew && answer !== null && this.#isGood(entry, answer)) return answer.reading as Reading<List>;
     // A request that was sent before the last write may not reflect it.
     if (this.#isOfBefore(list)) await this.#reader.read(list);
-    return this.#judged.read(list);
+    return this.#verified.read(list);
   }
 
   dispose(): void {
@@ -125,7 +125,7 @@ export class CachedReader implements ClusterReader, Disposable {
       !this.#isSilent(list) &&
       answer.source === endpoints.source &&
       answer.sentAtMs > endpoints.changedAtMs &&
-      this.#judged.vouchesFor(answer.sentAtMs) &&
+      this.#verified.vouchesFor(answer.sentAtMs) &&
       (this.#isFresh(answer) || this.#isStillAbsent(list, answer))
     );
   }
@@ -168,7 +168,7 @@ export class CachedReader implements ClusterReader, Disposable {
     const nowMs = this.#clock.monotonicMs();
     for (const { list, untilMs } of this.#entries.values()) {
       if (untilMs <= nowMs) this.#entries.delete(list);
-      else if (this.#isReadAhead(list)) void this.#judged.read(list);
+      else if (this.#isReadAhead(list)) void this.#verified.read(list);
     }
     if (this.#entries.size > 0) this.#plan();
   }

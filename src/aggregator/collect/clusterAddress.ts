@@ -122,7 +122,7 @@ export class ClusterAddress<Reader extends PveReader> {
           reader.endpoint,
           collectMessages.malformedResponse({ path: statusPath }),
         );
-      const why = this.#identity.judge(this, list.parsed) ?? (await this.#judgeTwin(list.parsed.rows));
+      const why = this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
       this.#foreign = why === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, why);
       if (this.#foreign !== null) throw this.#foreign;
       return { data, list };
@@ -206,7 +206,7 @@ export class ClusterAddress<Reader extends PveReader> {
     };
   }
 
-  async #judgeTwin(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
+  async #checkAuthority(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
     this.#localNode = localName(rows);
     return (await this.#twins?.isTwin(this.#authority)) === true ? collectMessages.differentCa() : null;
   }

@@ -25,7 +25,7 @@ export class ClusterIdentity<Address> {
    * Checks the `/cluster/status` from an address. Returns an error message if it belongs to another cluster, or
    * `null` if it matches or is inconclusive.
    */
-  judge(address: Address, status: PveRows<PveClusterStatusRow>): string | null {
+  verify(address: Address, status: PveRows<PveClusterStatusRow>): string | null {
     const reported = identityOf(status);
     if (reported === null) return null;
     const known = this.#known;

@@ -159,7 +159,7 @@ export class PveClusterReader implements ClusterReader {
   async #requestStatus(): Promise<PveList<'status'>> {
     const answer = await this.endpoints.getStatus(this.#times.deadlineMs('status'));
     const { rows, dropped } = answer.parsed;
-    const problem = this.#loneNode.judge(rows, dropped);
+    const problem = this.#loneNode.verify(rows, dropped);
     if (problem !== null) throw this.#unexpected('status', problem);
     this.#name = nameInStatus(rows, dropped) ?? this.#name;
     return answer;

@@ -105,7 +105,7 @@ export class ClusterTraits {
   noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
     if (this.#rights.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
     void this.#backups.take(tasks);
-    this.stops.judge(tasks, nowMs);
+    this.stops.evaluate(tasks, nowMs);
   }
 
   /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */

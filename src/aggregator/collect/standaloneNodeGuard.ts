@@ -17,7 +17,7 @@ export class StandaloneNodeGuard {
    *
    * @param dropped the number of malformed rows in the response.
    */
-  judge(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
+  verify(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
     const namesCluster = rows.some((row) => row.type === 'cluster');
     if (namesCluster || rows.length !== 1 || !this.#hasSeenCluster) {
       this.#hasSeenCluster ||= namesCluster;

@@ -21,7 +21,7 @@ interface Stop extends UnaskedStop {
   readonly ranSinceMs: number;
   /** Since when the guest has been stopped without a backup lock. `null` while it has the lock. */
   freeSinceMs: number | null;
-  isJudged: boolean;
+  isConfirmed: boolean;
 }
 
 /**
@@ -43,7 +43,7 @@ export class UnaskedStops {
 
   get list(): readonly UnaskedStop[] {
     return [...this.#stops.values()]
-      .filter(({ isJudged }) => isJudged)
+      .filter(({ isConfirmed }) => isConfirmed)
       .map(({ vmid, sinceMs }) => ({ vmid, sinceMs }));
   }
 
@@ -66,7 +66,7 @@ export class UnaskedStops {
   }
 
   /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
-  judge(tasks: readonly SeenTask[], nowMs: number): void {
+  evaluate(tasks: readonly SeenTask[], nowMs: number): void {
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
       const stopTasks = tasks.filter((task) => explainsStop(task, seen, nowMs));
@@ -77,8 +77,8 @@ export class UnaskedStops {
       );
       const dueMs =
         stopTasks.length === 0 ? stop.sinceMs + listedWithinMs : (stop.freeSinceMs ?? nowMs) + backupMarginMs;
-      if (wasRequested || (!stop.isJudged && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
-      else if (nowMs >= dueMs) stop.isJudged = true;
+      if (wasRequested || (!stop.isConfirmed && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
+      else if (nowMs >= dueMs) stop.isConfirmed = true;
     }
   }
 
@@ -118,7 +118,7 @@ export class UnaskedStops {
         afterMs,
         ranSinceMs,
         freeSinceMs,
-        isJudged: false,
+        isConfirmed: false,
       });
     } else if (status !== null && status !== 'unknown') {
       if (lastMs === undefined) this.#runningSince.set(vmid, nowMs);

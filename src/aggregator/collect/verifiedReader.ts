@@ -7,7 +7,7 @@ import { withLimit } from './withLimit.ts';
 /** Uncached list reads that verify the responding node's cluster and quorum. */
 
 /** How long a list waits for its verification. This is shorter than the grace period for a fast cluster. */
-const judgedWithinMs = 300;
+const verifyTimeoutMs = 300;
 
 /** How long a verification stays valid, so that consecutive requests share it. */
 const goodForMs = 2_000;
@@ -68,7 +68,7 @@ export class VerifiedReader {
   async read<List extends ClusterList>(list: List): Promise<Reading<List>> {
     const known = this.#absent.get(list);
     if (known !== undefined && (await this.#isStillAbsent(list, known))) return known.reading;
-    const reading = await this.#readJudged(list);
+    const reading = await this.#readVerified(list);
     const { source } = this.#reader.endpoints;
     if (reading.state === 'movedToRules' || reading.state === 'notOffered')
       this.#absent.set(list, { reading, source, atMs: this.#clock.monotonicMs() });
@@ -91,19 +91,19 @@ export class VerifiedReader {
     return this.#reader.pace(list).underWayMs !== null;
   }
 
-  async #readJudged<List extends ClusterList>(list: List): Promise<Reading<List>> {
+  async #readVerified<List extends ClusterList>(list: List): Promise<Reading<List>> {
     const { endpoints } = this.#reader;
     const { source } = endpoints;
-    const judged = this.#judge();
+    const verified = this.#verify();
     const reading = await this.#reader.read(list);
     // Do not wait for a status that is known to be slow or failing.
     if (this.#reader.pace('status').slowFailure === null)
-      await withLimit(judged, this.#clock, judgedWithinMs);
+      await withLimit(verified, this.#clock, verifyTimeoutMs);
     return endpoints.source === source ? reading : this.#reader.read(list);
   }
 
   /** Verifies the cluster once for all lists of a request. Never rejects. */
-  #judge(): Promise<void> {
+  #verify(): Promise<void> {
     if (this.#clock.monotonicMs() - this.#goodAtMs < goodForMs) return Promise.resolve();
     this.#judging ??= this.#readVerdict().finally(() => {
       this.#judging = null;
@@ -120,17 +120,17 @@ export class VerifiedReader {
 
   /** Returns the quorum view from the HA status if that is being read anyway and is conclusive, otherwise `null`. */
   async #readHaView(): Promise<QuorumReport | null> {
-    if (!this.#mayHaJudge() || !(await this.#isBeingRead('haStatus'))) return null;
+    if (!this.#canUseHaStatus() || !(await this.#isBeingRead('haStatus'))) return null;
     return this.#haView(await this.#reader.read('haStatus'));
   }
 
   #haView(haStatus: Reading<'haStatus'>): QuorumReport | null {
     const view = reportedQuorum({ haStatus });
-    const canJudge = view.quorate !== null && view.node !== null;
-    return canJudge && this.#reader.endpoints.hasMember(view.node) ? view : null;
+    const isConclusive = view.quorate !== null && view.node !== null;
+    return isConclusive && this.#reader.endpoints.hasMember(view.node) ? view : null;
   }
 
-  #mayHaJudge(): boolean {
+  #canUseHaStatus(): boolean {
     return this.#clock.monotonicMs() - this.#statusAtMs < statusEveryMs;
   }
 
@@ -146,7 +146,7 @@ export class VerifiedReader {
       const isGood = reportedQuorum({ status: reading }).quorate !== false;
       this.#goodAtMs = isGood ? nowMs : Number.NEGATIVE_INFINITY;
       if (isGood) this.#statusAtMs = nowMs;
-    } else if (list === 'haStatus' && this.#mayHaJudge()) {
+    } else if (list === 'haStatus' && this.#canUseHaStatus()) {
       const view = this.#haView(reading);
       if (view !== null) this.#goodAtMs = view.quorate === true ? nowMs : Number.NEGATIVE_INFINITY;
     }

@@ -99,7 +99,7 @@ export type MoveVerdict = 'event' | 'silent' | 'skip';
 export const clockSlackMs = 5 * 60_000;
 
 /** Decides how to store a change. Both store implementations use this rule. */
-export function judgeMove(move: LaneMove, known: Lane | undefined, nowMs: number): MoveVerdict {
+export function classifyChange(move: LaneMove, known: Lane | undefined, nowMs: number): MoveVerdict {
   if (known === undefined) return move.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
   if (move.isSilent || isSame(move, known)) return 'skip';

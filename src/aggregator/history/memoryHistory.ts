@@ -7,7 +7,7 @@ import {
   type HistoryPage,
   type HistoryPosition,
   type HistoryStore,
-  judgeMove,
+  classifyChange,
   type Lane,
   type LaneMove,
   type SeenTask,
@@ -69,7 +69,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
       const lanes = lanesOf(cluster);
       for (const move of moves) {
         const known = lanes.get(move.lane);
-        const verdict = judgeMove(move, known, clock.now());
+        const verdict = classifyChange(move, known, clock.now());
         if (verdict === 'skip') continue;
         const { lane, state, atMs } = move;
         const seq = (known?.seq ?? 0) + 1;

@@ -13,7 +13,7 @@ import {
   eventId,
   type HistoryFilter,
   type HistoryStore,
-  judgeMove,
+  classifyChange,
   type Lane,
   type LaneMove,
   type SeenTask,
@@ -228,7 +228,7 @@ async function moveLane(
 ): Promise<NewEvent | null> {
   for (let tries = 0; tries < maxTries; tries += 1) {
     const before = known.get(move.lane);
-    const verdict = judgeMove(move, before === undefined ? undefined : toLane(before), nowMs);
+    const verdict = classifyChange(move, before === undefined ? undefined : toLane(before), nowMs);
     if (verdict === 'skip') return null;
     const row = laneRow(cluster, move, before ?? null);
     if (await isWritten(db, row, before)) {

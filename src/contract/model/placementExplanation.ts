@@ -3,7 +3,7 @@ import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '
 import { sidPattern } from './placement.ts';
 
 /** The eligibility of one node for an HA resource. */
-export const judgedNodeSchema = z.object({
+export const evaluatedNodeSchema = z.object({
   node: z.string(),
   isCurrent: z.boolean().catch(false).default(false),
   /**
@@ -18,7 +18,7 @@ export const judgedNodeSchema = z.object({
   /** The reason for the verdict, as a sentence. */
   why: lenientText,
 });
-export type JudgedNode = z.infer<typeof judgedNodeSchema>;
+export type EvaluatedNode = z.infer<typeof evaluatedNodeSchema>;
 
 /** A rule or group that lists the resource or one that is kept together with it. */
 export const consideredRuleSchema = z.object({
@@ -50,7 +50,7 @@ export const placementExplanationSchema = z.object({
   /** Whether it fails back to a preferred node. `null` if not reported. */
   failback: lenientFlag,
   rules: lenientRows(consideredRuleSchema),
-  nodes: lenientRows(judgedNodeSchema),
+  nodes: lenientRows(evaluatedNodeSchema),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */

@@ -1,7 +1,7 @@
 import type { Finding } from '../../ha/checks/finding.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
-import type { Judgement } from '../model/judgement.ts';
+import type { Health } from '../model/judgement.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
 import type { Survival } from '../states/survival.ts';
 
@@ -12,7 +12,7 @@ export interface AlarmSource extends JoinedRecords {
   lastKnown(clusterId: string): LastKnownReason;
   findings(clusterId: string): readonly Finding[] | undefined;
   survival(clusterId: string): Survival | undefined;
-  judgement(id: string): Judgement | undefined;
+  health(id: string): Health | undefined;
   lossOf(nodeId: string): NodeLoss | undefined;
   /** Returns the names of the offline nodes. */
   lostNodes(clusterId: string): string[];

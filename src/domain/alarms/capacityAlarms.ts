@@ -20,7 +20,7 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
   const ids = [...problems].filter((id) => id.startsWith('storage:')).sort(compareNatural);
   return ids.flatMap((id) => {
     const storage = source.storage(id);
-    const state = source.judgement(id)?.state;
+    const state = source.health(id)?.state;
     if (storage === undefined || state === undefined) return [];
     const { guests, unread } = guestsOn({ source, entry }, storage);
     const isFull = isRunningFull(storage);

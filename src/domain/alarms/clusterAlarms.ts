@@ -12,7 +12,7 @@ import { memberAlarms, stackAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
 
 /** The rules that apply only while the cluster's data is current. */
-const judgedFamilies = [
+const currentDataRules = [
   nodeAlarms,
   plannedOutageAlarms,
   memberAlarms,
@@ -38,6 +38,6 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   return [
     ...quorumAlarms(scene),
     ...sightAlarms(scene),
-    ...(context.lastKnown === null ? judgedFamilies.flatMap((family) => family(scene)) : []),
+    ...(context.lastKnown === null ? currentDataRules.flatMap((family) => family(scene)) : []),
   ];
 }

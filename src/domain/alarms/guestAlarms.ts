@@ -101,7 +101,7 @@ export function guestAlarms(scene: ClusterScene): Alarm[] {
   const { source, entry } = scene;
   const groups = new Map<GuestTrouble, Affected[]>();
   for (const id of source.index(entry.id).problems) {
-    const state = source.judgement(id)?.state;
+    const state = source.health(id)?.state;
     const trouble = troubleOf(scene, id);
     const affected = trouble === null || state === undefined ? null : affectedBy(scene, id, state);
     if (trouble === null || affected === null) continue;

@@ -26,7 +26,7 @@ export function storagesText(
   );
   const used = [...source.index(entry.id).ids.storage].flatMap((id) => {
     const storage = source.storage(id);
-    const state = source.judgement(id)?.state;
+    const state = source.health(id)?.state;
     return state !== undefined &&
       state.tone === (tone ?? state.tone) &&
       storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))

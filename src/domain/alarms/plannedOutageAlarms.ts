@@ -85,7 +85,7 @@ function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: 
     icon,
     what: messages.plannedOffline,
     timedWhat: timedText((age) => messages.plannedOfflineWithAge({ age })),
-    sinceMs: scene.source.judgement(id)?.state.sinceMs ?? null,
+    sinceMs: scene.source.health(id)?.state.sinceMs ?? null,
     meaning:
       mode === 'freeze' && !lost.isWaiting && lost.moved.all === 0
         ? messages.frozenGuests({ count: lost.down.length, names })

@@ -23,7 +23,7 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
   const rules = [...source.index(entry.id).problems].filter((id) => id.startsWith('rule:'));
   return rules.sort(compareNatural).flatMap((id) => {
     const rule = source.rule(id);
-    const state = source.judgement(id)?.state;
+    const state = source.health(id)?.state;
     if (rule === undefined || state === undefined || !isProblemTone(state.tone)) return [];
     const guests = rule.resources.map((sid) => guestOf({ source, entry }, sid));
     return [

@@ -70,7 +70,7 @@ export function memberAlarms({ source, entry }: ClusterScene): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].flatMap((id) => {
     const node = source.node(id);
-    const state = source.judgement(id)?.state;
+    const state = source.health(id)?.state;
     if (node === undefined || state === undefined || isNodeLost(node) === true) return [];
     if (!isProblemTone(state.tone) && state.tone !== 'unknown') return [];
     const kind =

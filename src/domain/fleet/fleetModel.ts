@@ -23,7 +23,7 @@ import {
 import { parseConsoleId, toConsoleId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
-import type { Judgement, MemberKind } from '../model/judgement.ts';
+import type { Health, MemberKind } from '../model/judgement.ts';
 import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxNote } from '../model/netboxNote.ts';
@@ -259,23 +259,23 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   }
 
   /** Returns the health of a record, regardless of the cluster's quorum and the age of the data. */
-  judgement(id: string): Judgement | undefined {
+  health(id: string): Health | undefined {
     const clusterId = this.#indexer.clusterOf(id);
-    return clusterId === undefined ? undefined : this.index(clusterId).judgement(id);
+    return clusterId === undefined ? undefined : this.index(clusterId).health(id);
   }
 
   /** Returns the state of a record for display. It is marked as last known while the record is stale. */
   state(id: string): StateView | undefined {
-    const judgement = this.judgement(id);
+    const health = this.health(id);
     const clusterId = this.#indexer.clusterOf(id);
-    if (judgement === undefined || clusterId === undefined) return undefined;
-    if (!this.isMemory(id)) return judgement.state;
+    if (health === undefined || clusterId === undefined) return undefined;
+    if (!this.isMemory(id)) return health.state;
     const node = this.node(id);
     const isMembershipKnown =
       this.lastKnown(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
     return (
       (node !== undefined && isMembershipKnown ? withoutQuorum(node) : null) ??
-      lastKnownState(judgement.state)
+      lastKnownState(health.state)
     );
   }
 
@@ -287,7 +287,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     if (this.lastKnown(clusterId) !== null || this.#isOutdated(id)) return true;
     const memories = memoriesOf(parseConsoleId(id)?.kind as MemberKind, cluster);
     return memories === 'good'
-      ? !isProblemTone(this.judgement(id)?.state.tone ?? 'unknown')
+      ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
       : memories === 'all';
   }
 

@@ -2,7 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { Standstill } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type GuestGroupKind, guestGroupKinds } from './guestGroupKinds.ts';
-import { type Judgement, type MemberKind, Tally } from './judgement.ts';
+import { type Health, type MemberKind, Tally } from './judgement.ts';
 
 /** The indexed fields of one record. */
 export interface IndexLink {
@@ -48,7 +48,7 @@ export class ClusterIndex {
   readonly timed = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   readonly #links = new Map<string, IndexLink>();
-  readonly #judgements = new Map<string, Judgement>();
+  readonly #health = new Map<string, Health>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
   readonly #guestGroups: Readonly<Record<GuestGroupKind, Map<string, Set<string>>>> = {
     node: new Map(),
@@ -61,8 +61,8 @@ export class ClusterIndex {
     return this.#links.get(id);
   }
 
-  judgement(id: string): Judgement | undefined {
-    return this.#judgements.get(id);
+  health(id: string): Health | undefined {
+    return this.#health.get(id);
   }
 
   resourcesOn(node: string): ReadonlySet<string> {
@@ -101,7 +101,7 @@ export class ClusterIndex {
   guestGroupKey(kind: GuestGroupKind, id: string): string | null {
     const link = this.#links.get(id);
     if (link?.kind !== 'guest') return null;
-    return groupKey(kind, link, this.#judgements.get(id));
+    return groupKey(kind, link, this.#health.get(id));
   }
 
   rulesNaming(sid: string): ReadonlySet<string> {
@@ -122,33 +122,33 @@ export class ClusterIndex {
     if (link.kind === 'ha') addTo(this.#resourcesByNode, link.node ?? '', id);
     if (link.kind === 'guest')
       for (const kind of guestGroupKinds)
-        addTo(this.#guestGroups[kind], groupKey(kind, link, this.#judgements.get(id)), id);
+        addTo(this.#guestGroups[kind], groupKey(kind, link, this.#health.get(id)), id);
     for (const sid of link.sids) addTo(this.#rulesBySid, sid, id);
   }
 
   /** Stores the health of a record, and returns whether it changed. */
-  judge(id: string, judgement: Judgement): boolean {
+  setHealth(id: string, health: Health): boolean {
     const link = this.#links.get(id);
     if (link === undefined) return false;
-    const before = this.#judgements.get(id);
+    const before = this.#health.get(id);
     if (before !== undefined) this.tallies[link.kind].remove(before);
-    this.tallies[link.kind].add(judgement);
-    this.#judgements.set(id, judgement);
-    if (link.kind === 'guest' && before?.runState !== judgement.runState) {
+    this.tallies[link.kind].add(health);
+    this.#health.set(id, health);
+    if (link.kind === 'guest' && before?.runState !== health.runState) {
       removeFrom(this.#guestGroups.state, groupKey('state', link, before), id);
-      addTo(this.#guestGroups.state, groupKey('state', link, judgement), id);
+      addTo(this.#guestGroups.state, groupKey('state', link, health), id);
     }
-    toggle(this.problems, id, isProblemTone(judgement.state.tone));
-    toggle(this.timed, id, judgement.timed);
-    return before === undefined || !sameState(before, judgement);
+    toggle(this.problems, id, isProblemTone(health.state.tone));
+    toggle(this.timed, id, health.timed);
+    return before === undefined || !sameState(before, health);
   }
 
   remove(id: string): void {
     const link = this.#links.get(id);
-    const judgement = this.#judgements.get(id);
-    if (link !== undefined && judgement !== undefined) this.tallies[link.kind].remove(judgement);
+    const health = this.#health.get(id);
+    if (link !== undefined && health !== undefined) this.tallies[link.kind].remove(health);
     this.#unlink(id);
-    this.#judgements.delete(id);
+    this.#health.delete(id);
     this.problems.delete(id);
     this.timed.delete(id);
   }
@@ -162,7 +162,7 @@ export class ClusterIndex {
     if (link.kind === 'ha') removeFrom(this.#resourcesByNode, link.node ?? '', id);
     if (link.kind === 'guest')
       for (const kind of guestGroupKinds)
-        removeFrom(this.#guestGroups[kind], groupKey(kind, link, this.#judgements.get(id)), id);
+        removeFrom(this.#guestGroups[kind], groupKey(kind, link, this.#health.get(id)), id);
     for (const sid of link.sids) removeFrom(this.#rulesBySid, sid, id);
   }
 
@@ -172,7 +172,7 @@ export class ClusterIndex {
   }
 }
 
-function sameState(a: Judgement, b: Judgement): boolean {
+function sameState(a: Health, b: Health): boolean {
   return (
     a.state.label === b.state.label &&
     a.state.tone === b.state.tone &&
@@ -181,8 +181,8 @@ function sameState(a: Judgement, b: Judgement): boolean {
   );
 }
 
-function groupKey(kind: GuestGroupKind, link: IndexLink, judgement: Judgement | undefined): string {
-  if (kind === 'state') return judgement?.runState ?? '';
+function groupKey(kind: GuestGroupKind, link: IndexLink, health: Health | undefined): string {
+  if (kind === 'state') return health?.runState ?? '';
   return (kind === 'node' ? link.node : link.pool) ?? '';
 }
 

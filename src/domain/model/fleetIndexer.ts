@@ -103,7 +103,7 @@ export class FleetIndexer {
       const clusterId = this.#clusterOf.get(id);
       if (clusterId === undefined) continue;
       const health = verdictOn(this.#model, id, clusterId, this.#clock.now());
-      if (health !== undefined && this.index(clusterId).judge(id, health)) change.changed.add(id);
+      if (health !== undefined && this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     }
   }
 
@@ -131,7 +131,7 @@ export class FleetIndexer {
     const index = this.index(clusterId);
     for (const id of index.ids.group) {
       const health = verdictOn(this.#model, id, clusterId, this.#clock.now());
-      if (health !== undefined) index.judge(id, health);
+      if (health !== undefined) index.setHealth(id, health);
     }
   }
 
@@ -146,7 +146,7 @@ export class FleetIndexer {
     );
     if (this.losses.shutdownOf(id) !== previousShutdown) touched.membersOn(model, id, clusterId);
     const health = verdictOnNode(model, id, clusterId, node, this.losses.get(id));
-    if (this.index(clusterId).judge(id, health)) change.changed.add(id);
+    if (this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     if (!hasMembershipChanged) return;
     if (this.losses.has(id)) this.#notes.withdrawPromise(clusterId);
     else this.#notes.noteSurvival(clusterId, null);

@@ -44,7 +44,7 @@ export const memberKinds = [
  * The health of a record, assuming that its cluster is quorate and the data is fresh. The cluster context decides
  * whether it is displayed as current or as last known.
  */
-export interface Judgement {
+export interface Health {
   readonly state: StateView;
   /** The category under which summaries count the record; `null` if they do not mention it. */
   readonly bucket: string | null;
@@ -55,7 +55,7 @@ export interface Judgement {
 }
 
 /** The inputs for a node's health that its own record does not contain. */
-export interface NodeJudgementFacts extends LrmFacts {
+export interface NodeHealthContext extends LrmFacts {
   readonly resources: number;
   readonly busy: number | null;
   /** False if the server reports no LRM status at all. Otherwise, a missing LRM status is a problem. */
@@ -66,7 +66,7 @@ export interface NodeJudgementFacts extends LrmFacts {
 }
 
 /** Evaluates the health of a node, including its LRM. */
-export function judgeNode(node: ClusterNode, facts: NodeJudgementFacts): Judgement {
+export function evaluateNode(node: ClusterNode, facts: NodeHealthContext): Health {
   const own = nodeState(node, facts);
   // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
   const state =
@@ -76,7 +76,7 @@ export function judgeNode(node: ClusterNode, facts: NodeJudgementFacts): Judgeme
   return { state, bucket: nodeBucket(node, state), timed: facts.shutdown != null };
 }
 
-function worstWithLrm(node: ClusterNode, own: StateView, facts: NodeJudgementFacts): StateView {
+function worstWithLrm(node: ClusterNode, own: StateView, facts: NodeHealthContext): StateView {
   if (node.lrm === null) return facts.haUsed && facts.lrmIsReported ? withoutLrmReport : own;
   return worstState(own, lrmState(node.lrm, facts));
 }
@@ -102,13 +102,13 @@ function nodeBucket(node: ClusterNode, state: StateView): string | null {
 }
 
 /** Evaluates the health of an HA resource. */
-export function judgeResource(resource: HaResource, facts: ResourceFacts): Judgement {
+export function evaluateResource(resource: HaResource, facts: ResourceFacts): Health {
   const state = haResourceState(resource, facts);
   return { state, bucket: resourceBucket(resource, state), timed: isResourceTimed(resource, facts) };
 }
 
 /** Evaluates the health of a guest from its run state and its lock. */
-export function judgeGuest(guest: Guest, facts: GuestFacts): Judgement {
+export function evaluateGuest(guest: Guest, facts: GuestFacts): Health {
   const run = guestState(guest, facts);
   const lock = lockState(guest.lock);
   const state = lock === null ? run : worstState(run, lock);
@@ -116,19 +116,19 @@ export function judgeGuest(guest: Guest, facts: GuestFacts): Judgement {
 }
 
 /** Evaluates the health of an HA rule from the placement of its resources. */
-export function judgeRule(rule: HaRule, members: readonly PlacedMember[]): Judgement {
+export function evaluateRule(rule: HaRule, members: readonly PlacedMember[]): Health {
   const state = ruleState(rule, ruleViolations(rule, members));
   const bucket = isProblemTone(state.tone) ? rollUpCategory(state) : null;
   return { state, bucket: state.tone === 'unknown' ? rollUpMessages.unknown() : bucket, timed: false };
 }
 
 /** Evaluates the health of an HA group. */
-export function judgeGroup(group: HaGroup, movedToRule: boolean): Judgement {
+export function evaluateGroup(group: HaGroup, movedToRule: boolean): Health {
   return { state: groupState(group, movedToRule), bucket: null, timed: false };
 }
 
 /** Evaluates the health of a storage. */
-export function judgeStorage(storage: ClusterStorage, facts: StorageFacts): Judgement {
+export function evaluateStorage(storage: ClusterStorage, facts: StorageFacts): Health {
   const state = storageState(storage, facts);
   // Time-dependent, because a node that has just started gets a grace period to report the storage.
   return { state, bucket: storageBucket(storage, state), timed: storage.silentNodes.length > 0 };
@@ -177,15 +177,15 @@ export class Tally {
       .sort((a, b) => toneRank[b.tone] - toneRank[a.tone] || b.count - a.count || (a.word < b.word ? -1 : 1));
   }
 
-  add(judgement: Judgement): void {
-    this.#move(judgement, 1);
+  add(health: Health): void {
+    this.#move(health, 1);
   }
 
-  remove(judgement: Judgement): void {
-    this.#move(judgement, -1);
+  remove(health: Health): void {
+    this.#move(health, -1);
   }
 
-  #move({ state, bucket }: Judgement, by: 1 | -1): void {
+  #move({ state, bucket }: Health, by: 1 | -1): void {
     this.#total += by;
     this.#tones[state.tone] += by;
     if (bucket === null) return;

@@ -4,7 +4,7 @@ import { whyNotRead } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './judgement.ts';
 
 /** The sections that must all be loaded before a cluster can be reported as healthy. */
-export const judgedParts = [
+export const requiredSections = [
   'status',
   'haStatus',
   'haResources',
@@ -14,7 +14,7 @@ export const judgedParts = [
 ] as const satisfies SectionName[];
 
 /** Returns one sentence for each section of a cluster that is missing or incomplete. */
-export function unreadParts(cluster: Cluster, parts: readonly SectionName[] = judgedParts): string[] {
+export function unreadParts(cluster: Cluster, parts: readonly SectionName[] = requiredSections): string[] {
   return parts.flatMap((name) => [
     ...wordsOf(whyNotRead(name, cluster.sections[name])),
     ...wordsOf(name === 'resources' ? whyHidden(cluster, 'guests') : null),

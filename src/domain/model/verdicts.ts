@@ -7,13 +7,13 @@ import { standstillOf, whyItShouldRun } from '../states/guestStates.ts';
 import { parseConsoleId } from './fleetIds.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import {
-  type Judgement,
-  judgeGroup,
-  judgeGuest,
-  judgeNode,
-  judgeResource,
-  judgeRule,
-  judgeStorage,
+  type Health,
+  evaluateGroup,
+  evaluateGuest,
+  evaluateNode,
+  evaluateResource,
+  evaluateRule,
+  evaluateStorage,
 } from './judgement.ts';
 import type { NodeLoss } from './nodeLosses.ts';
 
@@ -24,11 +24,11 @@ export function verdictOnNode(
   clusterId: string,
   node: ClusterNode,
   loss: NodeLoss | undefined,
-): Judgement {
+): Health {
   const wentWithIt = (guestId: string): boolean =>
     loss?.ran.has(guestId) === true || loss?.stopped.has(guestId) === false;
   const cluster = model.cluster(clusterId);
-  return judgeNode(node, {
+  return evaluateNode(node, {
     resources: model.index(clusterId).resourcesOn(node.name).size,
     // Counted only in maintenance mode, because an active node has many resources.
     busy: isInMaintenance(node) === true ? model.index(clusterId).busyOn(node.name) : null,
@@ -66,14 +66,14 @@ export function verdictOn(
   id: string,
   clusterId: string,
   nowMs: number,
-): Judgement | undefined {
+): Health | undefined {
   const record = model.record(id);
   if (record === undefined) return undefined;
   if (id.startsWith('ha:')) {
     const resource = record as HaResource;
     const nodeLost = model.isLost(clusterId, resource.node);
     const outcome = nodeLost ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid) : undefined;
-    return judgeResource(resource, {
+    return evaluateResource(resource, {
       nowMs,
       clockOffsetMs: offsetOf(model, id),
       nodeLost,
@@ -85,7 +85,7 @@ export function verdictOn(
   if (id.startsWith('guest:')) {
     const guest = record as Guest;
     const cluster = model.cluster(clusterId);
-    return judgeGuest(guest, {
+    return evaluateGuest(guest, {
       nodeLost: model.isLost(clusterId, guest.node),
       shouldRun: cluster === undefined ? null : whyItShouldRun(guest, cluster),
     });
@@ -94,7 +94,7 @@ export function verdictOn(
     const storage = record as ClusterStorage;
     const nodesWhere = (isSo: (node: ClusterNode | undefined, name: string) => boolean): Set<string> =>
       new Set(storage.nodes.filter((name) => isSo(model.node(model.nodeId(clusterId, name)), name)));
-    return judgeStorage(storage, {
+    return evaluateStorage(storage, {
       lostNodes: nodesWhere((node, name) => model.isLost(clusterId, name) || node?.status === 'unknown'),
       newNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < lookedAroundS),
     });
@@ -105,9 +105,9 @@ export function verdictOn(
       const resource = model.resource(model.resourceId(clusterId, sid));
       return { sid, node: resource?.node ?? null, started: resource?.state === 'started' };
     });
-    return judgeRule(rule, members);
+    return evaluateRule(rule, members);
   }
-  return judgeGroup(record as HaGroup, model.cluster(clusterId)?.placementModel === 'both');
+  return evaluateGroup(record as HaGroup, model.cluster(clusterId)?.placementModel === 'both');
 }
 
 function offsetOf(model: JoinedRecords, id: string): number {

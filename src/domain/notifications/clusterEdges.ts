@@ -17,7 +17,7 @@ export interface DueTransition {
 export class ClusterTransitions {
   readonly #known = new Map<string, DueTransition>();
   readonly #reportedMs = new Map<TransitionName, number>();
-  #wasJudged = false;
+  #hasBaseline = false;
 
   /**
    * Records the conditions that are active now.
@@ -25,7 +25,7 @@ export class ClusterTransitions {
    * @param isJudged whether the data is complete, so that a missing alarm has ended. Alarms in the first complete snapshot
    * existed before and cause no transition.
    */
-  observe(signs: readonly Sign[], isJudged: boolean, nowMs: number): void {
+  observe(signs: readonly Sign[], isComplete: boolean, nowMs: number): void {
     const present = new Set<string>();
     for (const { transition, subject, alarm } of signs) {
       const key = `${transition} ${subject}`;
@@ -35,8 +35,8 @@ export class ClusterTransitions {
       cell.observe(true, nowMs);
     }
     for (const [key, { cell }] of this.#known)
-      if (!present.has(key)) cell.observe(isJudged ? false : null, nowMs);
-    this.#wasJudged ||= isJudged;
+      if (!present.has(key)) cell.observe(isComplete ? false : null, nowMs);
+    this.#hasBaseline ||= isComplete;
   }
 
   /** Returns the transitions that have lasted long enough, and when the next one is due (`null` if none is pending). */
@@ -79,7 +79,7 @@ export class ClusterTransitions {
   }
 
   #newCell(nowMs: number): DebouncedState {
-    if (!this.#wasJudged) return new DebouncedState(null);
+    if (!this.#hasBaseline) return new DebouncedState(null);
     const cell = new DebouncedState(false);
     cell.observe(false, nowMs);
     return cell;

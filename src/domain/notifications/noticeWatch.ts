@@ -85,11 +85,11 @@ export class NoticeWatch implements Disposable {
       if (sections === undefined) continue;
       const transitions = this.#clusters.get(id) ?? new ClusterTransitions();
       this.#clusters.set(id, transitions);
-      const isJudged =
+      const isComplete =
         model.lastKnown(id) === null &&
         sections.status.state === 'read' &&
         sections.haStatus.state === 'read';
-      transitions.observe(signsOf(model.alarms.of(id), settings, nowMs), isJudged, this.#passed.ms);
+      transitions.observe(signsOf(model.alarms.of(id), settings, nowMs), isComplete, this.#passed.ms);
     }
   }
 

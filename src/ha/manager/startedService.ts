@@ -31,7 +31,7 @@ export function processStarted(subject: Subject): void {
     followCommand(current);
     return;
   }
-  const preference = judgeResult(current);
+  const preference = evaluateResult(current);
   if (preference !== null) place(current, preference);
 }
 
@@ -53,7 +53,7 @@ function followCommand({ round, sid, record }: Subject): void {
 }
 
 /** Returns the placement preference that follows from the last job, or `null` if the service entered the error state. */
-function judgeResult({ round, sid, record, config, result }: Subject): PlacementPreference | null {
+function evaluateResult({ round, sid, record, config, result }: Subject): PlacementPreference | null {
   if (result === undefined) return 'none';
   if (result.exit_code === 0) {
     delete record.failed_nodes;

@@ -7,7 +7,7 @@ import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
-import { judgeNodes, type Narrowed, narrow, nodeSource, titleOf } from './judgedNodes.ts';
+import { evaluateNodes, type Narrowed, narrow, nodeSource, titleOf } from './judgedNodes.ts';
 import { isInMaintenance, isUnderway } from './maintenanceState.ts';
 import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -94,7 +94,7 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
       : { answer, movement, outlook }),
     best: best.node,
     rules: sources.map(({ shown }) => shown),
-    nodes: judgeNodes(picture, round, sid, narrowed, sources),
+    nodes: evaluateNodes(picture, round, sid, narrowed, sources),
     isExact: unknowns.length === 0,
     unknowns,
   };

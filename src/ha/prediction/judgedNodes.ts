@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { JudgedNode } from '../../contract/model/placementExplanation.ts';
+import type { EvaluatedNode } from '../../contract/model/placementExplanation.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import {
   type AffinityNodes,
@@ -32,17 +32,17 @@ export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
 }
 
 /** Evaluates every node of the cluster as a location for one service, with a reason for each verdict. */
-export function judgeNodes(
+export function evaluateNodes(
   picture: ClusterPicture,
   round: ForeseenRound,
   sid: string,
   narrowed: Narrowed,
   sources: readonly ConsideredSource[],
-): JudgedNode[] {
+): EvaluatedNode[] {
   const current = round.records[sid]?.node ?? null;
   const counts = round.counts();
   const ordered = [...picture.nodes].sort((a, b) => compareNatural(a.name, b.name));
-  return ordered.map((node): JudgedNode => {
+  return ordered.map((node): EvaluatedNode => {
     const head = {
       node: node.name,
       isCurrent: node.name === current,
@@ -51,13 +51,13 @@ export function judgeNodes(
     };
     const unusable = whyUnusable(node);
     if (unusable !== null) return { ...head, ...unusable };
-    return { ...head, ...judge(node.name, round, sid, narrowed, sources) };
+    return { ...head, ...evaluateNode(node.name, round, sid, narrowed, sources) };
   });
 }
 
-type Judged = Pick<JudgedNode, 'verdict' | 'why'>;
+type NodeVerdict = Pick<EvaluatedNode, 'verdict' | 'why'>;
 
-function whyUnusable(node: ClusterNode): Judged | null {
+function whyUnusable(node: ClusterNode): NodeVerdict | null {
   const isMaintained = isInMaintenance(node);
   if (node.online === null) return { verdict: 'unknown', why: explanationMessages.onlineStateMissing() };
   if (!node.online)
@@ -75,13 +75,13 @@ function whyUnusable(node: ClusterNode): Judged | null {
   return null;
 }
 
-function judge(
+function evaluateNode(
   node: string,
   round: ForeseenRound,
   sid: string,
   { choice, affinity, candidates }: Narrowed,
   sources: readonly ConsideredSource[],
-): Judged {
+): NodeVerdict {
   if (!choice.allowed.includes(node)) {
     const source = nodeSource(sources);
     return {

@@ -25,7 +25,7 @@ export interface Reasons {
 }
 
 /** Whether a guest can start on or migrate to a node. `can` is `null` if that is unknown. */
-export interface TieJudgement {
+export interface PlacementVerdict {
   readonly can: boolean | null;
   /** The blockers or the missing information, as sentences. Empty if `can` is true. */
   readonly why: string;
@@ -36,7 +36,7 @@ export interface TieJudgement {
 const clausesSaid = 2;
 
 /** Reduces the results of a check to a verdict. Blockers take precedence over missing information. */
-export function judged({ against, unknown, notes }: Reasons): TieJudgement {
+export function toVerdict({ against, unknown, notes }: Reasons): PlacementVerdict {
   if (against.length > 0) return { can: false, why: joined(against), notes };
   if (unknown.length > 0) return { can: null, why: joined(unknown), notes };
   return { can: true, why: '', notes };

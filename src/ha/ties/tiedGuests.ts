@@ -6,7 +6,7 @@ import { guestsBySid } from '../prediction/guestIds.ts';
 import { localResourceMessages } from './localResourceMessages.ts';
 import { moveReasons } from './moveReasons.ts';
 import { startReasons } from './startReasons.ts';
-import { judged, type Reasons, type TieJudgement } from './tieJudgement.ts';
+import { toVerdict, type Reasons, type PlacementVerdict } from './tieJudgement.ts';
 
 /**
  * Checks whether local disks and devices prevent guests from running on other nodes. The HA manager ignores them
@@ -37,13 +37,13 @@ export class TiedGuests {
   }
 
   /** Checks whether a guest could start on a node after its current node has failed. */
-  start(sid: string, node: string): TieJudgement {
-    return judged(this.#check(sid, node, startReasons));
+  start(sid: string, node: string): PlacementVerdict {
+    return toVerdict(this.#check(sid, node, startReasons));
   }
 
   /** Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart. */
-  move(sid: string, node: string): TieJudgement {
-    return judged(this.#check(sid, node, moveReasons));
+  move(sid: string, node: string): PlacementVerdict {
+    return toVerdict(this.#check(sid, node, moveReasons));
   }
 
   #check(sid: string, node: string, check: typeof startReasons): Reasons {

@@ -140,7 +140,7 @@ export function droppedRows(cluster: Cluster): number {
 }
 
 /** Parts whose absence could be mistaken for an empty list or an idle cluster. */
-const judgedParts: ReadonlySet<MissingRight['part']> = new Set([
+const essentialParts: ReadonlySet<MissingRight['part']> = new Set([
   'guests',
   'load',
   'storages',
@@ -150,7 +150,7 @@ const judgedParts: ReadonlySet<MissingRight['part']> = new Set([
 
 /** Returns a banner that lists the privileges that a cluster's token lacks. */
 export function rightsBanners(entry: ClusterEntry): Banner[] {
-  const missing = (entry.record.missingRights ?? []).filter(({ part }) => judgedParts.has(part));
+  const missing = (entry.record.missingRights ?? []).filter(({ part }) => essentialParts.has(part));
   const [first, ...more] = missing;
   if (first === undefined) return [];
   const privileges = [

@@ -34,7 +34,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
     };
   }
   const id = entry === undefined ? null : model.guestId(entry.id, guest.vmid);
-  const verdict = id === null ? undefined : model.judgement(id)?.state;
+  const verdict = id === null ? undefined : model.health(id)?.state;
   const isMemory =
     context === undefined || context.lastKnown !== null || memoriesOf('guest', context.cluster) !== 'none';
   const run = verdict ?? guestState(guest, { nodeLost: false });

@@ -103,7 +103,7 @@ export class HaRecordTable {
     return clusters
       .flatMap((entry) => [...model.index(entry.id).ids[tableKinds[this.id]]])
       .map((id) => {
-        const isProblem = rankOf(model.judgement(id)?.state) >= toneRank.warn;
+        const isProblem = rankOf(model.health(id)?.state) >= toneRank.warn;
         return { id, rank: rankOf(model.state(id)) + (isProblem ? 100 : 0) };
       })
       .sort((a, b) => b.rank - a.rank || compareNatural(a.id, b.id))

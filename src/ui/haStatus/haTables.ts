@@ -95,7 +95,7 @@ export function tableRow(
   clusterName: string,
 ): TableRow | undefined {
   const state = model.state(id);
-  const base = model.judgement(id)?.state;
+  const base = model.health(id)?.state;
   if (state === undefined || base === undefined) return undefined;
   const cells = cellsOf(model, table, id, entry, state);
   if (cells === undefined) return undefined;

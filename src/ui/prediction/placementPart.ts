@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type {
   ConsideredRule,
-  JudgedNode,
+  EvaluatedNode,
   PlacementExplanation,
 } from '../../contract/model/placementExplanation.ts';
 import type { Fact } from '../../contract/panels.ts';
@@ -127,7 +127,7 @@ function effectState({ effect }: ConsideredRule): StateView {
   }
 }
 
-function nodeVerdict({ verdict, isCurrent }: JudgedNode): StateView {
+function nodeVerdict({ verdict, isCurrent }: EvaluatedNode): StateView {
   const markCurrent = (state: StateView): StateView =>
     isCurrent ? withLabel(state, placementViewMessages.onCurrentNode({ eligibility: state.label })) : state;
   switch (verdict) {
@@ -164,7 +164,7 @@ function nodeVerdict({ verdict, isCurrent }: JudgedNode): StateView {
 }
 
 /** A negative priority means that the rule does not list the node. */
-function priorityText({ priority }: JudgedNode): string {
+function priorityText({ priority }: EvaluatedNode): string {
   return priority === null ? '' : priority < 0 ? placementViewMessages.notListed() : String(priority);
 }
 

@@ -213,7 +213,7 @@ function candidateOf(
   id: string,
   { address, isDown }: { readonly address: string | undefined; readonly isDown: boolean },
 ): Candidate | undefined {
-  const base = model.judgement(id)?.state;
+  const base = model.health(id)?.state;
   if (base === undefined) return undefined;
   const node = model.node(id);
   const resource = kind === 'ha' ? model.resource(id) : undefined;

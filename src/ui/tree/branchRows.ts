@@ -69,8 +69,8 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
   const tally = new Tally();
   for (const { rowId, guestId = rowId } of rows) {
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
-    const isPlain = guestId === rowId || toneRank[index.judgement(guestId)?.state.tone ?? 'calm'] === 0;
-    const judgement = index.judgement(isPlain ? rowId : leadingRecord(model, rowId));
+    const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'calm'] === 0;
+    const judgement = index.health(isPlain ? rowId : leadingRecord(model, rowId));
     if (judgement !== undefined) tally.add(judgement);
   }
   return tally;

@@ -65,7 +65,7 @@ export function matchesFilter(
   }
   const records = recordsInRow(model, id);
   const isProblem = (one: string): boolean =>
-    toneRank[model.judgement(one)?.state.tone ?? 'calm'] >= toneRank.warn;
+    toneRank[model.health(one)?.state.tone ?? 'calm'] >= toneRank.warn;
   if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (words.length === 0) return true;
   const haystack = records.map((one) => haystackOf(model, one)).join('\n');

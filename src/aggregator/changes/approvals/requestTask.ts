@@ -151,14 +151,14 @@ export class RequestTask {
       const live = await this.#readGuest();
       const kind: Evidence['kind'] =
         call.state === 'failed' ? 'task_failed' : call.state === 'abandoned' ? 'task_lost' : 'no_task';
-      if (live !== 'unreadable') return action.judge(record, live, { kind, message }, this.#cluster);
+      if (live !== 'unreadable') return action.failureResult(record, live, { kind, message }, this.#cluster);
       if (!isLate) return 'pending';
     }
     // The node did not respond, but the rest of the cluster still knows whether the guest exists.
     const isGone = await isNumberFree(this.#cluster.api, record.vmid).catch(() => null);
     if (isGone === null) return 'retry';
     return isGone
-      ? action.judge(record, null, { kind: 'no_task', message }, this.#cluster)
+      ? action.failureResult(record, null, { kind: 'no_task', message }, this.#cluster)
       : unknownEnd(record, action, message, approvedActionMessages.guestStillListed());
   }
 

@@ -48,7 +48,7 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
   };
   const seen = new Set<string>();
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
-  const judge = ({ key, value, ignored }: WantedDevice, field: 'disks' | 'nics'): void => {
+  const validate = ({ key, value, ignored }: WantedDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
       blocked('device_not_offered', invalidKeyMessage(kind, field, shown(key)), field);
       return;
@@ -108,9 +108,9 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
     }
   };
   const root = kind === 'lxc' ? wantedRoot(payload) : null;
-  if (root !== null) judge(root, 'disks');
-  for (const disk of wantedDisks(kind, payload)) judge(disk, 'disks');
-  for (const nic of wantedNics(payload)) judge(nic, 'nics');
+  if (root !== null) validate(root, 'disks');
+  for (const disk of wantedDisks(kind, payload)) validate(disk, 'disks');
+  for (const nic of wantedNics(payload)) validate(nic, 'nics');
   return findings;
 }
 

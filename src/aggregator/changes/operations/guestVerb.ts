@@ -34,7 +34,7 @@ export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
     taskTypes: call.tasks,
     isCancellable,
     wayOut: (guest) => leftLocked(declared, guest),
-    isJudgedByTask: conduct.isSo === undefined,
+    isVerifiedByTask: conduct.isSo === undefined,
     isSo: () => false,
     obstacle: (guest) => misfit(declared, guest),
     call: async (guest, options, context) =>

@@ -69,7 +69,7 @@ export async function readMigration(
   const partners = await readPartners(api, check, facts);
   const preference = haPreference(facts.ha, haSid(kind, vmid));
   const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
-  const judge = async (target: NodeFacts): Promise<MigrationTarget> => {
+  const evaluate = async (target: NodeFacts): Promise<MigrationTarget> => {
     const { name, memoryBytes: total, memoryUsedBytes: used } = target;
     const refusal = check.refusals[name];
     const isOffline = target.online === false;
@@ -100,7 +100,7 @@ export async function readMigration(
     lock: null,
     hasLocalDisks: check.hasLocalDisks,
     targets: await Promise.all(
-      facts.nodes.filter(({ name }) => name !== node && name === (only ?? name)).map(judge),
+      facts.nodes.filter(({ name }) => name !== node && name === (only ?? name)).map(evaluate),
     ),
   };
 }

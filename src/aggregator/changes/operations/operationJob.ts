@@ -83,7 +83,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#doneByOthers().catch(() => null)) ?? end;
     }
-    if (verb.isJudgedByTask === true && call.state === 'ok') return reached(verb.done(options), call);
+    if (verb.isVerifiedByTask === true && call.state === 'ok') return reached(verb.done(options), call);
     if (call.state === 'failed' && lostRace.test(call.message)) {
       const skipped = await this.#doneByOthers();
       if (skipped !== null) return skipped;
@@ -119,7 +119,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       waitedMs: waiting.elapsedMs,
       isRecovery: this.#of.isRecovery,
       isNoted,
-      isVisible: verb.isJudgedByTask !== true,
+      isVisible: verb.isVerifiedByTask !== true,
       wayOut,
       afterCancel: verb.afterCancel ?? null,
     });
@@ -132,7 +132,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
 
   #mayStillHappen(call: CallResult, isNoted: boolean | null): boolean {
     const { verb, isRecovery } = this.#of;
-    if (verb.isJudgedByTask === true) return false;
+    if (verb.isVerifiedByTask === true) return false;
     if (call.state !== 'unknown') return call.state === 'ok';
     // A recovery has already waited during its search.
     if (isRecovery && isNoted === false) return false;

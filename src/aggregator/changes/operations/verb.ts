@@ -100,7 +100,7 @@ export interface Verb<Of extends Subject, Options> {
   /** Whether the intended state is that the subject no longer exists. */
   readonly succeedsWhenGone?: boolean;
   /** Whether it leaves no state to check, so that its task alone decides. */
-  readonly isJudgedByTask?: boolean;
+  readonly isVerifiedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
   readonly isIdempotent?: boolean;
   /** Whether its task can be stopped without harm. */

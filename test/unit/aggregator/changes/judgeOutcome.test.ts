@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import {
   endWith,
-  judgeOutcome,
+  deriveOutcome,
   type Said,
   type Seen,
 } from '../../../../src/aggregator/changes/judgeOutcome.ts';
@@ -18,7 +18,7 @@ describe('the outcome of a change', () => {
   for (const [seen, outcomes] of Object.entries(table))
     it(`is derived from the observed state "${seen}"`, () =>
       assert.deepEqual(
-        said.map((one) => judgeOutcome(seen as Seen, one)),
+        said.map((one) => deriveOutcome(seen as Seen, one)),
         outcomes,
       ));
 

@@ -10,7 +10,7 @@ describe('the plan check', () => {
   beforeEach(() => {
     cluster = new FakeCluster();
   });
-  const judge = async (op: IntentDiff['op'], kind: IntentDiff['kind'], payload: Record<string, unknown>) => {
+  const evaluate = async (op: IntentDiff['op'], kind: IntentDiff['kind'], payload: Record<string, unknown>) => {
     const [change] = (
       await makePlan([{ op, kind, payload }], {
         cluster,
@@ -23,7 +23,7 @@ describe('the plan check', () => {
     return { ...change.verdict, calls: change.prepared.calls };
   };
   const create = (payload: Record<string, unknown>, kind: IntentDiff['kind'] = 'qemu') =>
-    judge('create', kind, { vmid: 140, node: 'pve1', name: 'web-4', ...payload });
+    evaluate('create', kind, { vmid: 140, node: 'pve1', name: 'web-4', ...payload });
   const rows = () => cluster.answers.get('/cluster/resources') as Record<string, unknown>[];
   const changeRow = (id: string, fields: object): void =>
     cluster.set(
@@ -54,7 +54,7 @@ describe('the plan check', () => {
       );
       assert.equal(container.reason, 'storage_unavailable');
       assert.equal((await create({ template_vmid: 9000 })).reason, 'storage_unavailable');
-      const grown = await judge('update', 'qemu', {
+      const grown = await evaluate('update', 'qemu', {
         vmid: 105,
         node: 'pve1',
         disks: [{ key: 'scsi1', value: 'local-lvm:8' }],
@@ -89,7 +89,7 @@ describe('the plan check', () => {
 
   describe('of a running container', () => {
     const update = (payload: Record<string, unknown>) =>
-      judge('update', 'lxc', { vmid: 201, node: 'pve2', ...payload });
+      evaluate('update', 'lxc', { vmid: 201, node: 'pve2', ...payload });
 
     for (const [key, payload] of [
       ['mp0', { disks: [{ key: 'mp0', value: 'local-lvm:subvol-201-disk-1,ro=1' }] }],
@@ -132,7 +132,7 @@ describe('the plan check', () => {
 
   describe('of a new disk for a running virtual machine', () => {
     const added = (key: string) =>
-      judge('update', 'qemu', { vmid: 106, node: 'pve1', disks: [{ key, value: 'ceph:8' }] });
+      evaluate('update', 'qemu', { vmid: 106, node: 'pve1', disks: [{ key, value: 'ceph:8' }] });
 
     it('permits disks that can be hot-plugged', async () => {
       for (const key of ['scsi1', 'virtio0']) assert.equal((await added(key)).verdict, 'permitted');
@@ -158,17 +158,17 @@ describe('the plan check', () => {
   describe('of a name', () => {
     it('changes the hostname of a container from either name or hostname', async () => {
       for (const wish of [{ hostname: 'dns2' }, { name: 'dns2' }]) {
-        const verdict = await judge('update', 'lxc', { vmid: 201, node: 'pve2', ...wish });
+        const verdict = await evaluate('update', 'lxc', { vmid: 201, node: 'pve2', ...wish });
         assert.deepEqual(verdict.changes, [{ key: 'hostname', before: 'dns', after: 'dns2' }]);
         assert.deepEqual(verdict.calls[0]?.params, { hostname: 'dns2', digest: 'd201' });
       }
     });
 
     it('changes the name of a VM only when it differs', async () => {
-      const verdict = await judge('update', 'qemu', { vmid: 105, node: 'pve1', name: 'db-02' });
+      const verdict = await evaluate('update', 'qemu', { vmid: 105, node: 'pve1', name: 'db-02' });
       assert.deepEqual(verdict.changes, [{ key: 'name', before: 'db-01', after: 'db-02' }]);
       assert.equal(
-        (await judge('update', 'lxc', { vmid: 201, node: 'pve2', hostname: 'dns' })).no_change,
+        (await evaluate('update', 'lxc', { vmid: 201, node: 'pve2', hostname: 'dns' })).no_change,
         true,
       );
     });
@@ -187,8 +187,8 @@ describe('the plan check', () => {
     it('blocks a creation, an update and a deletion', async () => {
       for (const verdict of [
         await create({}),
-        await judge('update', 'qemu', { vmid: 105, node: 'pve1', tags: ['x'] }),
-        await judge('delete', 'qemu', { vmid: 105, node: 'pve1' }),
+        await evaluate('update', 'qemu', { vmid: 105, node: 'pve1', tags: ['x'] }),
+        await evaluate('delete', 'qemu', { vmid: 105, node: 'pve1' }),
       ]) {
         assert.equal(verdict.verdict, 'blocked', verdict.op);
         assert.ok(

@@ -76,7 +76,7 @@ describe('the result of a rollback', () => {
     const live = await readLiveGuest(cluster.api, 'lxc', 201, 0);
     assert.ok(!('gone' in live));
     const end = (message: string) =>
-      rollBackGuest.judge(record, live, { kind: 'task_failed', message }, cluster);
+      rollBackGuest.failureResult(record, live, { kind: 'task_failed', message }, cluster);
     assert.deepEqual(await end('CT 201 already running'), {
       outcome: 'done_with_warnings',
       message: `${approvedActionMessages.failedAfterRollback({ error: 'CT 201 already running' })} ${approvedActionMessages.guestRunning()}`,

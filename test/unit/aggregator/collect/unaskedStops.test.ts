@@ -28,16 +28,16 @@ function stopped(): UnaskedStops {
 describe('unexpected stops', () => {
   const foundWith = (...tasks: SeenTask[]) => {
     const stops = stopped();
-    stops.judge(tasks, stopMs + 20_000);
+    stops.evaluate(tasks, stopMs + 20_000);
     return stops.list.map(({ vmid }) => vmid);
   };
 
   it('are reported once a stop task would have been listed', () => {
     const stops = stopped();
     assert.deepEqual(stops.list, []);
-    stops.judge([], stopMs + 1_000);
+    stops.evaluate([], stopMs + 1_000);
     assert.deepEqual(stops.list, []);
-    stops.judge([], stopMs + 20_000);
+    stops.evaluate([], stopMs + 20_000);
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
   });
 
@@ -45,7 +45,7 @@ describe('unexpected stops', () => {
     const stops = stopped();
     const hourMs = 3_600_000;
     stops.move(-hourMs);
-    stops.judge([], stopMs - hourMs + 20_000);
+    stops.evaluate([], stopMs - hourMs + 20_000);
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs - hourMs }]);
   });
 
@@ -69,7 +69,7 @@ describe('unexpected stops', () => {
     see('unknown', minuteMs);
     see('stopped', 0);
     const at = { startMs: stopMs - 30 * minuteMs, endMs: stopMs - 29.5 * minuteMs };
-    stops.judge([task('stopall', null, at)], stopMs + 20_000);
+    stops.evaluate([task('stopall', null, at)], stopMs + 20_000);
     assert.deepEqual(stops.list, []);
   });
 
@@ -82,7 +82,7 @@ describe('unexpected stops', () => {
     const see = (afterS: number, status: string, lock: string | null = null): number => {
       const nowMs = stopMs + afterS * 1_000;
       stops.look([buildGuest(101, { status, lock })], nowMs, nowMs);
-      stops.judge([job], nowMs);
+      stops.evaluate([job], nowMs);
       return stops.list.length;
     };
 
@@ -120,7 +120,7 @@ describe('unexpected stops', () => {
       const stops = new UnaskedStops();
       stops.look([buildGuest(101)], stopMs - 9 * hourMs, stopMs - 9 * hourMs);
       stops.look([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
-      stops.judge(tasks, stopMs + 20_000);
+      stops.evaluate(tasks, stopMs + 20_000);
       return stops.list.map(({ vmid }) => vmid);
     };
     const at = (agoMs: number) => ({ startMs: stopMs - agoMs, endMs: stopMs - agoMs + 1_000 });
@@ -144,7 +144,7 @@ describe('unexpected stops', () => {
     stops.look([buildGuest(101), off], 0, 0);
     stops.look([buildGuest(101, { status: 'unknown' }), off], 1, 1);
     stops.look([buildGuest(101, { status: 'stopped' }), off], stopMs, stopMs);
-    stops.judge([], stopMs + 20_000);
+    stops.evaluate([], stopMs + 20_000);
     assert.deepEqual(
       stops.list.map(({ vmid }) => vmid),
       [101],
@@ -155,7 +155,7 @@ describe('unexpected stops', () => {
 
   it('are dropped when the guest is deleted', () => {
     const stops = stopped();
-    stops.judge([], stopMs + 20_000);
+    stops.evaluate([], stopMs + 20_000);
     stops.look([buildGuest(102)], stopMs + 30_000, stopMs + 30_000);
     assert.deepEqual(stops.list, []);
   });

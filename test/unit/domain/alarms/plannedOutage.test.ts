@@ -120,9 +120,9 @@ describe('a clean node shutdown', () => {
   it('becomes a node loss after five minutes offline', async () => {
     const bench = await openStopped({ resources: resources('pve3', 'freeze') });
     await bench.goOffline('restarting');
-    assert.equal(bench.model.judgement(nodeId)?.state.tone, 'warn');
+    assert.equal(bench.model.health(nodeId)?.state.tone, 'warn');
     await bench.clock.advance(305_000);
-    assert.equal(bench.model.judgement(nodeId)?.state.tone, 'fail');
+    assert.equal(bench.model.health(nodeId)?.state.tone, 'fail');
     await bench.change(twoVotes);
     assert.deepEqual(bench.shown(), [['nodeLost', 'fail', haLabels]]);
     bench.close();

@@ -55,8 +55,8 @@ describe('sections that are missing or incomplete', () => {
     assert.equal(root?.tone, 'ok');
   });
 
-  const judged: SectionName[] = ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'];
-  for (const name of judged) {
+  const requiredSections: SectionName[] = ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'];
+  for (const name of requiredSections) {
     for (const [how, section] of [
       ['failing', failed],
       ['with unparsable rows', { droppedRows: 2 }],

@@ -2,7 +2,7 @@ import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { destroyLxc } from '../../irreversible/destroyLxc.ts';
 import { destroyQemu } from '../../irreversible/destroyQemu.ts';
-import { judgeOutcome } from '../../judgeOutcome.ts';
+import { deriveOutcome } from '../../judgeOutcome.ts';
 import { linkedClones, neededBy } from '../../probe/linkedClones.ts';
 import { replacement } from '../replacement.ts';
 import { readTakenAlong } from '../takenAlong.ts';
@@ -63,13 +63,13 @@ export const destroyGuest: GuardedAction = {
 
   async endWell({ upid, node }, { warnings }, { api }) {
     const left = upid === null ? [] : await notRemoved(api, upid);
-    if (warnings === 0 && left?.length === 0) return { outcome: judgeOutcome('all', 'well'), message: null };
+    if (warnings === 0 && left?.length === 0) return { outcome: deriveOutcome('all', 'well'), message: null };
     const summary =
       warnings === 0
         ? approvedActionMessages.deleted()
         : approvedActionMessages.deletedWithWarnings({ count: warnings });
     return {
-      outcome: judgeOutcome('all', 'warnings'),
+      outcome: deriveOutcome('all', 'warnings'),
       message:
         left === null || left.length === 0
           ? `${summary} ${approvedActionMessages.disksMayRemain()}`
@@ -77,7 +77,7 @@ export const destroyGuest: GuardedAction = {
     };
   },
 
-  async judge(record, live, evidence, { api }): Promise<ActionEnd> {
+  async failureResult(record, live, evidence, { api }): Promise<ActionEnd> {
     const { vmid, node } = record;
     const why =
       evidence.kind === 'no_task'
@@ -87,11 +87,11 @@ export const destroyGuest: GuardedAction = {
     if (live === null)
       return evidence.kind === 'no_task'
         ? {
-            outcome: judgeOutcome('all', 'nothing'),
+            outcome: deriveOutcome('all', 'nothing'),
             message: approvedActionMessages.deletedWithoutResponse({ error: evidence.message }),
           }
         : {
-            outcome: judgeOutcome('all', 'error'),
+            outcome: deriveOutcome('all', 'error'),
             message: approvedActionMessages.deletedWithError({ error: why }),
           };
     // A partly destroyed guest has neither its identity nor its tag, so check the lock first.
@@ -99,7 +99,7 @@ export const destroyGuest: GuardedAction = {
       return evidence.kind === 'no_task'
         ? unknown(approvedActionMessages.deletionIncomplete())
         : {
-            outcome: judgeOutcome('part', 'error'),
+            outcome: deriveOutcome('part', 'error'),
             message: approvedActionMessages.configRemains({ error: why, vmid, node }),
           };
     if (replacement(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
@@ -111,7 +111,7 @@ export const destroyGuest: GuardedAction = {
       const params = { error: why, vmid, node, deleted: gone.join(', ') };
       if (gone.length > 0)
         return {
-          outcome: judgeOutcome('part', 'error'),
+          outcome: deriveOutcome('part', 'error'),
           message:
             left.length === 0
               ? approvedActionMessages.allDisksDeleted(params)
@@ -119,7 +119,7 @@ export const destroyGuest: GuardedAction = {
         };
     }
     return {
-      outcome: judgeOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
+      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notDeleted()}`

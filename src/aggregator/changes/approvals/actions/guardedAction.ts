@@ -6,7 +6,7 @@ import type {
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { DeletionRecord } from '../../../store/deletionRepository.ts';
 import type { IntentCluster } from '../../intentCluster.ts';
-import { judgeOutcome } from '../../judgeOutcome.ts';
+import { deriveOutcome } from '../../judgeOutcome.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 
@@ -77,7 +77,7 @@ export interface GuardedAction {
    * Derives the result of an unsuccessful call from the guest's current state. `live` is `null` if the guest no
    * longer exists.
    */
-  judge(
+  failureResult(
     record: DeletionRecord,
     live: LiveGuest | null,
     evidence: Evidence,
@@ -105,7 +105,7 @@ export function unknownEnd(
   detail?: string,
 ): ActionEnd {
   return {
-    outcome: judgeOutcome('unclear', 'nothing'),
+    outcome: deriveOutcome('unclear', 'nothing'),
     message: [
       approvedActionMessages.resultUnknown({ action: label, vmid, cluster, reason }),
       ...(detail === undefined ? [] : [detail]),

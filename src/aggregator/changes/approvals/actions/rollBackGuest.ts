@@ -6,7 +6,7 @@ import { storageOf } from '../../guest/volumes.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { guestPath } from '../../intentCluster.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
-import { judgeOutcome } from '../../judgeOutcome.ts';
+import { deriveOutcome } from '../../judgeOutcome.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGeneration, replacement } from '../replacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
@@ -150,14 +150,14 @@ export const rollBackGuest: GuardedAction = {
     const toRead =
       end.warnings === 0 ? left : [...left, changeServiceMessages.taskWarnings({ count: end.warnings })];
     return toRead.length === 0
-      ? { outcome: judgeOutcome('all', 'well'), message: null }
+      ? { outcome: deriveOutcome('all', 'well'), message: null }
       : {
-          outcome: judgeOutcome('all', 'warnings'),
+          outcome: deriveOutcome('all', 'warnings'),
           message: [approvedActionMessages.rolledBack(), ...toRead].join(' '),
         };
   },
 
-  judge(record, live, evidence): ActionEnd {
+  failureResult(record, live, evidence): ActionEnd {
     const { vmid, target } = record;
     const why =
       evidence.kind === 'no_task'
@@ -171,7 +171,7 @@ export const rollBackGuest: GuardedAction = {
       return evidence.kind === 'no_task'
         ? unknown(approvedActionMessages.rollbackIncomplete())
         : {
-            outcome: judgeOutcome('part', 'error'),
+            outcome: deriveOutcome('part', 'error'),
             message: approvedActionMessages.partlyRolledBack({
               error: why,
               vmid,
@@ -182,7 +182,7 @@ export const rollBackGuest: GuardedAction = {
     // Proxmox assigns a new VM generation ID at the end of a rollback, and only then starts the VM.
     if (replacement(record, live) !== null || (evidence.kind === 'task_failed' && refusedStart.test(why)))
       return {
-        outcome: judgeOutcome('all', 'warnings'),
+        outcome: deriveOutcome('all', 'warnings'),
         message: [
           approvedActionMessages.failedAfterRollback({ error: why }),
           live.status === 'running' ? approvedActionMessages.guestRunning() : notRunning(record, live.status),
@@ -193,7 +193,7 @@ export const rollBackGuest: GuardedAction = {
       record.kind === 'qemu' && target?.with_memory === true && !hasGeneration(record.snapshot);
     if (evidence.kind === 'task_lost' || isUnreported) return unknown();
     return {
-      outcome: judgeOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
+      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notRolledBack()}`
