@@ -34,7 +34,7 @@ import { registerHistoryRoutes } from './serve/historyRoutes.ts';
 import { registerIdentityRoutes } from './serve/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
-import { type FindKeeper, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
+import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
@@ -66,7 +66,7 @@ export interface AggregatorOptions {
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeSide: WriteSide | null;
   /** Returns the NetBox sync service. Omit it if NetBox cannot be configured. The caller disposes of the service. */
-  readonly netbox?: FindKeeper | null;
+  readonly netbox?: FindSyncService | null;
   /** The backend for the NetBox plugin. Omit it if there is no store. */
   readonly plugin?: Plugin | null;
   readonly clock: Clock;

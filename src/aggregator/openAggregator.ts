@@ -141,7 +141,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
-  const openKeeper = ({ config: kept, fault }: RegisteredNetBox): NetBoxSyncService =>
+  const openSyncService = ({ config: kept, fault }: RegisteredNetBox): NetBoxSyncService =>
     new NetBoxSyncService({
       config: kept,
       collector,
@@ -153,7 +153,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
       clock,
       logger,
     });
-  const netboxKeeper = netbox === null ? null : openKeeper({ config: netbox, fault: null });
+  const configuredSync = netbox === null ? null : openSyncService({ config: netbox, fault: null });
   const plugin =
     writeSide === null
       ? null
@@ -171,18 +171,18 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
           },
         });
   await plugin?.start();
-  const registeredKeeper =
+  const registeredSync =
     netbox === null && plugin !== null && config.pluginEncryptionKey !== null
-      ? new RegisteredSyncService({ registered: () => plugin.netbox.registered(), open: openKeeper })
+      ? new RegisteredSyncService({ registered: () => plugin.netbox.registered(), open: openSyncService })
       : null;
-  const keepsNetBox = netboxKeeper !== null || registeredKeeper !== null;
+  const keepsNetBox = configuredSync !== null || registeredSync !== null;
   const following =
-    netboxKeeper === null || writeSide === null ? null : followRuns(writeSide.intent, netboxKeeper, logger);
+    configuredSync === null || writeSide === null ? null : followRuns(writeSide.intent, configuredSync, logger);
   const aggregator = createAggregator({
     ...options,
     clock,
     collector,
-    netbox: keepsNetBox ? async () => registeredKeeper?.current() ?? netboxKeeper : null,
+    netbox: keepsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,
     keys: writeSide === null ? configured : joinKeys(configured, writeSide.ring),
@@ -191,8 +191,8 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     maxAgeMs: config.pollIntervalMs,
   });
   const practice = warmUpPrediction(collector, clock);
-  writeSide?.intent.keeper.start();
-  netboxKeeper?.start();
+  writeSide?.intent.cleanup.start();
+  configuredSync?.start();
   return {
     app: aggregator.app,
     collector,
@@ -203,8 +203,8 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
       practice.dispose();
       plugin?.dispose();
       following?.dispose();
-      netboxKeeper?.dispose();
-      registeredKeeper?.dispose();
+      configuredSync?.dispose();
+      registeredSync?.dispose();
       await aggregator.dispose();
       await writeSide?.intent.dispose();
       writeSide?.ring.dispose();

@@ -51,7 +51,7 @@ describe('drains on two aggregators that share a store', () => {
     once(uuid, ({ results }) => results[1]?.status === 'queued' && results[1].message !== null);
   const takeOver = (): Promise<void> => {
     sideOf(1).store.runs.abandoned = sideOf(0).store.runs.abandoned;
-    return sideOf(1).intent.keeper.round();
+    return sideOf(1).intent.cleanup.round();
   };
   const tasks = (): number[] =>
     vmids.map(
@@ -102,7 +102,7 @@ describe('drains on two aggregators that share a store', () => {
     const uuid = await begin();
     await intent.runs.allSettled();
     runs.saveItem = saveItem;
-    await intent.keeper.round();
+    await intent.cleanup.round();
     assert.equal((await ended(uuid)).overall, 'succeeded');
     assert.deepEqual(tasks(), [1, 1, 1]);
   });

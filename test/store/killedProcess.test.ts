@@ -109,7 +109,7 @@ describe('an aggregator that is killed', () => {
       .where('state', '=', 'executing')
       .where('lease_owner', 'not like', `${store.processId}/%`)
       .execute();
-    await intent.keeper.round();
+    await intent.cleanup.round();
   };
 
   const moments = [
@@ -142,7 +142,7 @@ describe('an aggregator that is killed', () => {
           !['executing', orderedS === null ? '' : 'approved'].includes(state),
       );
       // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
-      await service.opened[0]!.writeSide!.intent.keeper.settled();
+      await service.opened[0]!.writeSide!.intent.cleanup.settled();
       const isDestroyed = service.guest(105) === undefined;
       assert.equal(service.destroys(), isDestroyed ? 1 : 0);
       assert.equal(ended.state === 'succeeded', isDestroyed, `${ended.state}: ${ended.error}`);

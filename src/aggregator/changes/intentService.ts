@@ -51,7 +51,7 @@ export interface IntentServiceOptions {
 export const planLifeMs = 5 * 60_000;
 
 const deletionLeaseMs = 30_000;
-const keeperEveryMs = 15_000;
+const cleanupIntervalMs = 15_000;
 
 /** The entry point for all changes: plans, applies, operations, approval requests and their background cleanup. */
 export class IntentService {
@@ -60,7 +60,7 @@ export class IntentService {
   readonly operate: OperateService;
   readonly deletions: DeletionService;
   readonly executor: DeletionExecutor;
-  readonly keeper: CleanupScheduler;
+  readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
   readonly #options: IntentServiceOptions;
@@ -111,7 +111,7 @@ export class IntentService {
       mayAct: options.mayAct,
       leaseMs: deletionLeaseMs,
     });
-    this.keeper = new CleanupScheduler({
+    this.cleanup = new CleanupScheduler({
       store,
       journal,
       clock,
@@ -128,7 +128,7 @@ export class IntentService {
         runs: this.runs,
       },
       renewClock: options.renewClock ?? (() => Promise.resolve()),
-      everyMs: keeperEveryMs,
+      everyMs: cleanupIntervalMs,
     });
   }
 
@@ -216,9 +216,9 @@ export class IntentService {
 
   /** Stops starting new work, and resolves when the work in progress has stopped. */
   async dispose(): Promise<void> {
-    this.keeper.dispose();
+    this.cleanup.dispose();
     await Promise.all([this.runs.dispose(), this.executor.dispose()]);
-    await this.keeper.settled();
+    await this.cleanup.settled();
     this.#runChanged.dispose();
   }
 }

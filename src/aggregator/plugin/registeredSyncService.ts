@@ -12,7 +12,7 @@ export interface RegisteredSyncServiceOptions {
 /** The sync service of the NetBox that the plugin registered, which can be added, changed or removed at run time. */
 export class RegisteredSyncService implements Disposable {
   readonly #options: RegisteredSyncServiceOptions;
-  #kept: { readonly netbox: RegisteredNetBox; readonly keeper: NetBoxSyncService } | null = null;
+  #kept: { readonly netbox: RegisteredNetBox; readonly syncService: NetBoxSyncService } | null = null;
   #isDisposed = false;
 
   constructor(options: RegisteredSyncServiceOptions) {
@@ -27,15 +27,15 @@ export class RegisteredSyncService implements Disposable {
     const netbox = await this.#options.registered();
     if (this.#isDisposed) return null;
     const kept = this.#kept;
-    if (kept !== null && (kept.keeper.state.running !== null || deepEqual(kept.netbox, netbox)))
-      return kept.keeper;
-    kept?.keeper.dispose();
-    this.#kept = netbox === null ? null : { netbox, keeper: this.#options.open(netbox) };
-    return this.#kept?.keeper ?? null;
+    if (kept !== null && (kept.syncService.state.running !== null || deepEqual(kept.netbox, netbox)))
+      return kept.syncService;
+    kept?.syncService.dispose();
+    this.#kept = netbox === null ? null : { netbox, syncService: this.#options.open(netbox) };
+    return this.#kept?.syncService ?? null;
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#kept?.keeper.dispose();
+    this.#kept?.syncService.dispose();
   }
 }

@@ -7,7 +7,7 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** Returns the current NetBox sync service, or `null` if no NetBox is configured or registered. */
-export type FindKeeper = () => Promise<NetBoxSyncService | null>;
+export type FindSyncService = () => Promise<NetBoxSyncService | null>;
 
 /**
  * Registers the NetBox sync routes. They return 404 without a NetBox. Reads require `view`, and writes
@@ -15,7 +15,7 @@ export type FindKeeper = () => Promise<NetBoxSyncService | null>;
  */
 export function registerNetBoxRoutes(
   registrar: RouteRegistrar,
-  findKeeper: FindKeeper,
+  findSyncService: FindSyncService,
   pluginWroteAtMs: () => number | null,
 ): void {
   const stateOf = ({ state }: NetBoxSyncService): NetBoxState => ({
@@ -23,9 +23,9 @@ export function registerNetBoxRoutes(
     pluginWroteAtMs: pluginWroteAtMs(),
   });
   const kept = async (): Promise<NetBoxSyncService> => {
-    const keeper = await findKeeper();
-    if (keeper === null) throw ReplyError.detail(404, apiErrorMessages.netboxNotConfigured());
-    return keeper;
+    const service = await findSyncService();
+    if (service === null) throw ReplyError.detail(404, apiErrorMessages.netboxNotConfigured());
+    return service;
   };
 
   registrar.route(netboxRoutes.netboxState, async () => stateOf(await kept()));
@@ -38,9 +38,9 @@ export function registerNetBoxRoutes(
 
   registrar.route(netboxRoutes.updateNetBox, async ({ body }, request, reply) => {
     const { adopt = [], subjects = null, sweep } = body;
-    const keeper = await kept();
+    const service = await kept();
     try {
-      void keeper.update({
+      void service.update({
         adopt,
         subjects,
         sweep: sweep === undefined ? null : { code: sweep.code, deletes: sweep.delete },
@@ -52,7 +52,7 @@ export function registerNetBoxRoutes(
       throw error;
     }
     reply.code(202);
-    return stateOf(keeper);
+    return stateOf(service);
   });
 }
 

@@ -9,12 +9,12 @@ import { startDemoServices } from './demoServices.ts';
 async function main(): Promise<void> {
   const [, program, address] = process.argv;
   if (program === undefined || address === undefined) throw new Error('Missing argument: ADDRESS');
-  const keeper = await DemoHost.open(address, systemClock, (logger) =>
+  const host = await DemoHost.open(address, systemClock, (logger) =>
     startDemoServices({ programFolder: path.dirname(program), logger }),
   );
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => keeper?.end());
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => host?.end());
   process.stdout.write(`${JSON.stringify({ ready: true })}\n`);
-  await keeper?.ended;
+  await host?.ended;
 }
 
 // Ignore write errors, because the window that started this process may have closed.

@@ -23,16 +23,16 @@ export const windowMessageSchema = z.discriminatedUnion('kind', [
 ]);
 export type WindowMessage = z.infer<typeof windowMessageSchema>;
 
-export const keeperMessageSchema = z.discriminatedUnion('kind', [
+export const hostMessageSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('joined'), access: accessSchema, actor: z.string() }),
   z.object({ kind: z.literal('failed'), reason: z.string() }),
   z.object({ kind: z.literal('removed') }),
   z.object({ kind: z.literal('log'), line: z.string() }),
 ]);
-export type KeeperMessage = z.infer<typeof keeperMessageSchema>;
+export type HostMessage = z.infer<typeof hostMessageSchema>;
 
 /** Sends a message, unless the socket is closed. */
-export function say(socket: Socket, message: WindowMessage | KeeperMessage): void {
+export function say(socket: Socket, message: WindowMessage | HostMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 

@@ -3,7 +3,7 @@ import { type AggregatorHostOptions, type EmbeddedAggregator, readyDeadlineMs } 
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
 import { reach } from './demoAddress.ts';
-import { hear, type KeeperMessage, keeperMessageSchema, say } from './demoMessages.ts';
+import { hear, type HostMessage, hostMessageSchema, say } from './demoMessages.ts';
 
 /** A window's client for the shared demo. It joins the demo host, and starts or stops it as needed. */
 
@@ -29,7 +29,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
 /** Joins the demo, and starts it if necessary. Disposing the result leaves it running for other windows and reloads. */
 export function joinDemo(address: string, options: JoinOptions): Promise<EmbeddedAggregator> {
   return inTurn(async () => {
-    const socket = (await reach(address)) ?? (await startKeeper(address, options));
+    const socket = (await reach(address)) ?? (await startHost(address, options));
     const ended = closingOf(socket);
     const { access, actor } = await join(socket, options);
     return {
@@ -53,7 +53,7 @@ export function endDemo(address: string): Promise<void> {
   });
 }
 
-async function startKeeper(
+async function startHost(
   address: string,
   { programFolder, logger }: AggregatorHostOptions,
 ): Promise<Socket> {
@@ -74,7 +74,7 @@ async function startKeeper(
 function join(
   socket: Socket,
   { logger, onRemoved }: JoinOptions,
-): Promise<Extract<KeeperMessage, { kind: 'joined' }>> {
+): Promise<Extract<HostMessage, { kind: 'joined' }>> {
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => {
       clearTimeout(deadline);
@@ -86,7 +86,7 @@ function join(
       joinDeadlineMs,
     );
     socket.once('close', () => fail(childServiceMessages.exited({ name: 'demo' })));
-    hear(socket, keeperMessageSchema, (message) => {
+    hear(socket, hostMessageSchema, (message) => {
       if (message.kind === 'log') return logger.debug(message.line);
       if (message.kind === 'removed') return onRemoved();
       if (message.kind === 'failed') return fail(message.reason);

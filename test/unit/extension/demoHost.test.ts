@@ -16,7 +16,7 @@ import { messagePattern } from '../../support/messagePattern.ts';
 describe('DemoHost', () => {
   let address: string;
   let clock: FakeClock;
-  let keepers: DemoHost[];
+  let hosts: DemoHost[];
   let running: number;
   let removals: number;
   let crash: () => void;
@@ -41,10 +41,10 @@ describe('DemoHost', () => {
     };
   };
   const open = async (start = startServices): Promise<DemoHost> => {
-    const keeper = await DemoHost.open(address, clock, start);
-    assert.ok(keeper !== null);
-    keepers.push(keeper);
-    return keeper;
+    const host = await DemoHost.open(address, clock, start);
+    assert.ok(host !== null);
+    hosts.push(host);
+    return host;
   };
   const join = () =>
     joinDemo(address, {
@@ -60,13 +60,13 @@ describe('DemoHost', () => {
   beforeEach(() => {
     address = demoAddress([randomUUID()]);
     clock = new FakeClock();
-    keepers = [];
+    hosts = [];
     running = 0;
     removals = 0;
   });
   afterEach(async () => {
-    for (const keeper of keepers) keeper.end();
-    await Promise.all(keepers.map(({ ended }) => ended));
+    for (const host of hosts) host.end();
+    await Promise.all(hosts.map(({ ended }) => ended));
     rmSync(path.dirname(address), { recursive: true, force: true });
   });
 
@@ -85,7 +85,7 @@ describe('DemoHost', () => {
   });
 
   it('runs while a window is connected and cleans up after the last one leaves', async () => {
-    const keeper = await open();
+    const host = await open();
     const [first, second] = [await join(), await join()];
     first.dispose();
     await first.ended;
@@ -94,15 +94,15 @@ describe('DemoHost', () => {
     second.dispose();
     await waitForLingering();
     await clock.advance(lingerMs);
-    await keeper.ended;
+    await host.ended;
     assert.equal(running, 0);
     assert.ok(!existsSync(path.dirname(address)));
   });
 
   it('stops if no window ever joins', async () => {
-    const keeper = await open();
+    const host = await open();
     await clock.advance(lingerMs);
-    await keeper.ended;
+    await host.ended;
     assert.equal(running, 0);
   });
 
@@ -117,18 +117,18 @@ describe('DemoHost', () => {
   });
 
   it('stops when its simulator or aggregator exits', async () => {
-    const keeper = await open();
+    const host = await open();
     const joined = await join();
     crash();
-    await Promise.all([joined.ended, keeper.ended]);
+    await Promise.all([joined.ended, host.ended]);
     assert.equal(removals, 0);
     assert.equal(running, 0);
   });
 
   it('sends a startup error to the joining window', async () => {
-    const keeper = await open(() => Promise.reject(new Error('simulator ended before it was ready')));
+    const host = await open(() => Promise.reject(new Error('simulator ended before it was ready')));
     await assert.rejects(join(), /simulator ended before it was ready/);
-    await keeper.ended;
+    await host.ended;
   });
 
   it('does not start a second demo at the same address', async () => {

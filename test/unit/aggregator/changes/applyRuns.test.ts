@@ -199,7 +199,7 @@ describe('an apply run', () => {
     };
     assert.equal((await run([retag])).items[0]?.status, 'outcome_unknown');
     await clock.advance(11 * 60_000);
-    await service.keeper.round();
+    await service.cleanup.round();
     await settle();
     assert.ok(
       journal.lines.includes('mira intent_update_qemu qemu/106 outcome_unknown'),
@@ -536,7 +536,7 @@ describe('an apply run', () => {
     for (let minute = 0; minute < 5; minute += 1) {
       await clock.advance(60_000);
       assert.deepEqual(await store.runs.abandoned(clock.now()), []);
-      await other.keeper.round();
+      await other.cleanup.round();
     }
     taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
     await clock.advance(5_000);
@@ -569,7 +569,7 @@ describe('an apply run', () => {
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'running');
     taskIs(createUpid, { status: 'stopped', exitstatus: 'unable to create VM' });
     const next = startProcess('two');
-    await next.keeper.round();
+    await next.cleanup.round();
     await clock.advance(2_000);
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'failed');
     assert.deepEqual(journal.lines, [
@@ -584,7 +584,7 @@ describe('an apply run', () => {
     clock = new FakeClock(clock.now() + 31_000);
     taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
     const other = startProcess('two');
-    void other.keeper.round();
+    void other.cleanup.round();
     await settle();
     await clock.advance(5_000);
     const found = await store.runs.find('run-1');

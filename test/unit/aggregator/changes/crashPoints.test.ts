@@ -50,7 +50,7 @@ describe('a process that is killed during a deletion', () => {
     const second = startProcess('second', world);
     for (let round = 0; round < 12; round += 1) {
       await clock.advance(15_000);
-      void second.keeper.round();
+      void second.cleanup.round();
     }
     await clock.advance(10 * 60_000);
     const record = await world.store.deletions.find(1);

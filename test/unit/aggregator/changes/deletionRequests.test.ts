@@ -347,13 +347,13 @@ describe('deletion requests', () => {
   it('expire with the reason TTL', async () => {
     await service.deletions.request(cluster, mira, wish);
     await clock.advance(7 * dayMs - 1);
-    await service.keeper.round();
+    await service.cleanup.round();
     assert.equal(await stateOf(), 'pending');
     await clock.advance(1);
     await refused(service.deletions.approve(1, tom, target), 409, 'expired');
     const record = await store.deletions.find(1);
     assert.deepEqual([record?.state, record?.reject_reason, record?.tagged], ['rejected', 'TTL', 0]);
-    await service.keeper.round();
+    await service.cleanup.round();
     assert.equal(journal.lines.filter((line) => line.includes('reject')).length, 1);
   });
 
@@ -363,7 +363,7 @@ describe('deletion requests', () => {
     // The aggregator starts with a clock that is 40 days ahead.
     clock = new FakeClock(rightClock.now() + 40 * dayMs);
     service = startProcess('two');
-    await service.keeper.round();
+    await service.cleanup.round();
     await settle();
     assert.equal(await stateOf(), 'pending');
     assert.equal((await service.deletions.approve(1, tom, target)).state, 'approved');
@@ -379,7 +379,7 @@ describe('deletion requests', () => {
     await clock.advance(6 * dayMs);
     await service.deletions.approve(1, tom, target);
     await clock.advance(7 * dayMs - 1);
-    await service.keeper.round();
+    await service.cleanup.round();
     await settle();
     assert.equal(await stateOf(), 'approved', 'an approval restarts the expiry period');
     await clock.advance(1);
@@ -394,7 +394,7 @@ describe('deletion requests', () => {
   it('are rejected by the cleanup when the approval is too old', async () => {
     await approved();
     await clock.advance(7 * dayMs);
-    await service.keeper.round();
+    await service.cleanup.round();
     await settle();
     assert.equal(await stateOf(), 'rejected');
   });
@@ -536,7 +536,7 @@ describe('deletion requests', () => {
         );
         assert.ok(journal.lines.includes('tom deletion_request_execute qemu/105 failed'));
         await clock.advance(60 * 60_000);
-        await service.keeper.round();
+        await service.cleanup.round();
         await clock.advance(5_000);
         assert.equal(cluster.destroys.length, 1, 'nothing is sent automatically');
         await refused(
@@ -624,7 +624,7 @@ describe('deletion requests', () => {
     clock = new FakeClock(clock.now() + 31_000);
     taskEnds('OK');
     const other = startProcess('two');
-    await other.keeper.round();
+    await other.cleanup.round();
     await settle();
     assert.equal(await stateOf(), 'succeeded');
     assert.equal(cluster.destroys.length, 1);
@@ -639,7 +639,7 @@ describe('deletion requests', () => {
     await ending;
     taskEnds('OK');
     const next = startProcess('two');
-    await next.keeper.round();
+    await next.cleanup.round();
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'succeeded');
     assert.equal(cluster.destroys.length, 1);

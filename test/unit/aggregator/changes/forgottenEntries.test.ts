@@ -27,11 +27,11 @@ describe('an audit log entry whose process was killed', () => {
     await settle();
     const others = ['second', 'third'].map((owner) => startProcess(owner, world));
     await clock.advance(9 * minute);
-    for (const { keeper } of others) void keeper.round();
+    for (const { cleanup } of others) void cleanup.round();
     await settle();
     const early = world.journal.entries.filter(({ result }) => result === null).length;
     await clock.advance(2 * minute);
-    for (const { keeper } of others) void keeper.round();
+    for (const { cleanup } of others) void cleanup.round();
     await settle();
     return { died: mortal.isDead, early, world };
   };

@@ -51,8 +51,8 @@ describe('an intent change interrupted by a crash', () => {
     await clock.advance(5_000);
     mortal.isDead = true;
     await clock.advance(31_000);
-    const { keeper } = startProcess('second', world);
-    void keeper.round();
+    const { cleanup } = startProcess('second', world);
+    void cleanup.round();
     await settle();
     return async (afterMs: number) => {
       await clock.advance(afterMs);
@@ -195,7 +195,7 @@ describe('an operation interrupted by a crash', () => {
       ...{ runUuid: 'run-1', steps, atOnce: 1 },
     });
     await clock.advance(31_000);
-    void startProcess('second', world).keeper.round();
+    void startProcess('second', world).cleanup.round();
     for (let looks = 0; looks < 8; looks += 1) {
       await clock.advance(10_000);
       assert.deepEqual(await store.runs.abandoned(clock.now()), [], `after ${looks * 10} s`);

@@ -28,12 +28,12 @@ describe('the cleanup scheduler', () => {
     await harness.service.deletions.request(harness.cluster, mira, { ...other, reason: 'x', runUuid: null });
     dies(harness, 7 * dayMs - minute);
     harness.taskIs(lost());
-    const { keeper } = harness.process('two');
-    keeper.start();
+    const { cleanup } = harness.process('two');
+    cleanup.start();
     await settle();
     assert.equal((await harness.record(2)).state, 'pending');
     await harness.clock.advance(2 * minute);
-    keeper.dispose();
+    cleanup.dispose();
     assert.equal((await harness.record(1)).state, 'executing');
     assert.deepEqual(
       [(await harness.record(2)).state, (await harness.record(2)).reject_reason],
@@ -98,11 +98,11 @@ describe('the rounds of the cleanup scheduler', () => {
       looks += 1;
       return expired(nowMs);
     };
-    const { keeper } = harness.service;
-    keeper.start();
+    const { cleanup } = harness.service;
+    cleanup.start();
     await harness.clock.advance(45_000);
     assert.equal(looks, 4);
-    keeper.dispose();
+    cleanup.dispose();
     await harness.clock.advance(45_000);
     assert.equal(looks, 4);
     assert.equal(harness.clock.pendingTimers, 0);
@@ -113,14 +113,14 @@ describe('the rounds of the cleanup scheduler', () => {
     await harness.service.deletions.request(harness.cluster, mira, { ...target, reason: 'x', runUuid: null });
     const { expired } = harness.store.deletions;
     harness.store.deletions.expired = () => Promise.reject(new Error('the store is unavailable'));
-    const { keeper } = harness.service;
+    const { cleanup } = harness.service;
     await harness.clock.advance(7 * dayMs);
-    keeper.start();
+    cleanup.start();
     await harness.clock.advance(1_000);
     assert.equal((await harness.record()).state, 'pending');
     harness.store.deletions.expired = expired;
     await harness.clock.advance(15_000);
-    keeper.dispose();
+    cleanup.dispose();
     assert.equal((await harness.record()).state, 'rejected');
   });
 
@@ -131,14 +131,14 @@ describe('the rounds of the cleanup scheduler', () => {
     const before = await harness.record();
     dies(harness, dayMs);
     let isAway = true;
-    const { keeper } = harness.process('two', () =>
+    const { cleanup } = harness.process('two', () =>
       isAway ? Promise.reject(new Error('the store is unavailable')) : Promise.resolve(),
     );
-    await keeper.round();
+    await cleanup.round();
     await settle();
     assert.deepEqual(await harness.record(), before);
     isAway = false;
-    await keeper.round();
+    await cleanup.round();
     await settle();
     assert.notEqual((await harness.record()).lease_owner, before.lease_owner);
   });

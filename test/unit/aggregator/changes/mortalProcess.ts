@@ -113,11 +113,11 @@ export async function killedStory(
   const second = startProcess('second', world, null, taskPauseMs);
   for (let round = 0; round < rounds; round += 1) {
     await clock.advance(15_000);
-    void second.keeper.round();
+    void second.cleanup.round();
   }
   // Audit log entries that were never completed count as orphaned after this time.
   await clock.advance(10 * 60_000);
-  void second.keeper.round();
+  void second.cleanup.round();
   await clock.advance(10_000);
   return { died: mortal.isDead, world, run: await store.runs.find('run-1') };
 }

@@ -119,7 +119,7 @@ describe('an operation in progress when the aggregator is killed', () => {
     await settle();
     await clock.advance(45_000);
     const second = startProcess('second', world);
-    void second.keeper.round();
+    void second.cleanup.round();
     return {
       async after(ms: number) {
         await clock.advance(ms);

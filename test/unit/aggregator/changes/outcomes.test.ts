@@ -490,7 +490,7 @@ describe('the outcome of a destroy', () => {
         },
         null,
       );
-      await harness.service.keeper.round();
+      await harness.service.cleanup.round();
       await harness.clock.advance(1_000);
       return harness.record();
     };
@@ -528,11 +528,11 @@ describe('the outcome of a destroy', () => {
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', 'tom']);
         assert.match(record.error ?? '', reason);
         const steps = await harness.store.deletions.history(1);
-        await harness.service.keeper.round();
+        await harness.service.cleanup.round();
         await harness.clock.advance(1_000);
         assert.deepEqual(await harness.store.deletions.history(1), steps, 'the reason is not recorded twice');
         passes();
-        await harness.service.keeper.round();
+        await harness.service.cleanup.round();
         await harness.clock.advance(1_000);
         assert.deepEqual([(await harness.record()).state, harness.cluster.destroys.length], ['executing', 1]);
       });
@@ -568,7 +568,7 @@ describe('the outcome of a destroy', () => {
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', null]);
         assert.match(record.error ?? '', reason);
         passes();
-        await harness.service.keeper.round();
+        await harness.service.cleanup.round();
         await harness.clock.advance(1_000);
         assert.equal(harness.cluster.destroys.length, 0, 'no user executed it again');
         const again = await harness.service.executor.execute(1, tom, target);
@@ -591,7 +591,7 @@ describe('the outcome of a destroy', () => {
       harness.cluster.set('/cluster/status', error('no route to host'));
       await stoppedAt(30_000);
       await harness.clock.advance(15 * 60_000);
-      await harness.service.keeper.round();
+      await harness.service.cleanup.round();
       await harness.clock.advance(1_000);
       const { state, executed_by: orderedBy, error: why } = await harness.record();
       assert.deepEqual([state, orderedBy], ['approved', null]);

@@ -12,8 +12,8 @@ describe('the pending-deletion tag', () => {
   const tags = (): string =>
     (harness.cluster.answers.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags;
   const round = async (): Promise<void> => {
-    await harness.service.keeper.round();
-    await harness.service.keeper.settled();
+    await harness.service.cleanup.round();
+    await harness.service.cleanup.settled();
     await settle();
   };
 

@@ -41,7 +41,7 @@ describe('a run whose lease has expired', () => {
   });
 
   it('is not taken over by the process that is still working on it', async () => {
-    await harness.service.keeper.round();
+    await harness.service.cleanup.round();
     await harness.clock.advance(3_000);
     assert.deepEqual(await statuses(), ['running', 'queued']);
     createTaskIs({ status: 'stopped', exitstatus: 'OK' });
@@ -51,7 +51,7 @@ describe('a run whose lease has expired', () => {
 
   it('is abandoned by its first process once another has taken it over', async () => {
     const other = harness.process('one');
-    await other.keeper.round();
+    await other.cleanup.round();
     await harness.clock.advance(15_000);
     assert.equal(harness.service.runs.isWorkingOn('run-1'), true);
     createTaskIs({ status: 'stopped', exitstatus: 'OK' });
@@ -94,7 +94,7 @@ describe('a destroy whose call takes longer than a lease', () => {
   it('is not taken over by its own process when the lease could not be renewed', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
-    await harness.service.keeper.round();
+    await harness.service.cleanup.round();
     await harness.clock.advance(5_000);
     assert.equal((await harness.record()).state, 'executing');
     answer(destroyUpid);
@@ -105,7 +105,7 @@ describe('a destroy whose call takes longer than a lease', () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
     harness.cluster.set('/nodes/pve1/tasks', lost());
-    await harness.process('two').keeper.round();
+    await harness.process('two').cleanup.round();
     await harness.clock.advance(5_000);
     answer(destroyUpid);
     const record = await executing;

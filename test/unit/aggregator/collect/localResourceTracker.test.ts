@@ -33,7 +33,7 @@ const many = Array.from({ length: 20 }, (_, index) =>
 );
 
 /** A tracker over a fake Proxmox whose responses the test defines. */
-class Keeper {
+class Fixture {
   readonly clock = new FakeClock();
   readonly calls: string[] = [];
   changes = 0;
@@ -44,7 +44,7 @@ class Keeper {
       ? []
       : { digest: 'd', scsi0: 'local-lvm:vm-1-disk-0', rootfs: 'local-zfs:subvol-1' };
   readonly #cache: GuestConfigCache;
-  readonly keeper: LocalResourceTracker;
+  readonly tracker: LocalResourceTracker;
 
   constructor(throttle = new GuestPace()) {
     this.#cache = new GuestConfigCache({
@@ -53,19 +53,19 @@ class Keeper {
       random: () => 0.5,
       throttle,
     });
-    this.keeper = new LocalResourceTracker(this.#cache, () => {
+    this.tracker = new LocalResourceTracker(this.#cache, () => {
       this.changes += 1;
     });
   }
 
   enable(): void {
-    this.keeper.pollReplication(true);
+    this.tracker.pollReplication(true);
     this.#cache.setEnabled(true);
   }
 
   dispose(): void {
     this.#cache.dispose();
-    this.keeper.dispose();
+    this.tracker.dispose();
   }
 
   async #get(path: string): Promise<unknown> {
@@ -86,7 +86,7 @@ class Keeper {
   }
 
   get known(): number[] {
-    return [...this.keeper.known.readings.keys()].sort();
+    return [...this.tracker.known.readings.keys()].sort();
   }
 
   /** Advances the clock and returns the configurations requested since the last call. */
@@ -99,14 +99,14 @@ class Keeper {
 }
 
 describe('local resource tracking', () => {
-  let k: Keeper;
+  let k: Fixture;
   beforeEach(() => {
-    k = new Keeper();
+    k = new Fixture();
   });
   afterEach(() => k.dispose());
 
   it('reads each HA guest once, after it is enabled', async () => {
-    k.keeper.update(
+    k.tracker.update(
       picture([
         buildGuest(101),
         buildGuest(102, { kind: 'lxc', node: 'pve2' }),
@@ -130,10 +130,10 @@ describe('local resource tracking', () => {
     ];
     const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
     k.enable();
-    k.keeper.update(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    k.tracker.update(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
     await k.readIn(minute);
     assert.deepEqual(k.known, [101, 104]);
-    k.keeper.update(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    k.tracker.update(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
     assert.deepEqual(k.known, [104]);
   });
 
@@ -147,7 +147,7 @@ describe('local resource tracking', () => {
       return { digest: '' };
     };
     k.enable();
-    k.keeper.update(picture(many));
+    k.tracker.update(picture(many));
     await k.clock.advance(minute);
     assert.equal(k.configs.length, 4);
     release();
@@ -160,12 +160,12 @@ describe('local resource tracking', () => {
 
   it('reads a guest again after 30 minutes, a migration or a configuration change', async () => {
     k.enable();
-    k.keeper.update(picture([buildGuest(101), buildGuest(102)]));
+    k.tracker.update(picture([buildGuest(101), buildGuest(102)]));
     assert.equal((await k.readIn(26 * minute)).length, 2);
     assert.equal((await k.readIn(8 * minute)).length, 2);
-    k.keeper.update(picture([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
+    k.tracker.update(picture([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve2/qemu/101/config']);
-    k.keeper.invalidate([102, 999]);
+    k.tracker.invalidate([102, 999]);
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/102/config']);
   });
 
@@ -178,49 +178,49 @@ describe('local resource tracking', () => {
           })
         : { digest: '', scsi0: 'new:1' };
     k.enable();
-    k.keeper.update(picture([buildGuest(101)]));
+    k.tracker.update(picture([buildGuest(101)]));
     await settle();
-    k.keeper.update(picture([buildGuest(101, { node: 'pve2' })]));
+    k.tracker.update(picture([buildGuest(101, { node: 'pve2' })]));
     await k.clock.advance(1_000);
     answered({ digest: '', scsi0: 'old:1' });
     await k.clock.advance(1_000);
     assert.deepEqual(
-      k.keeper.known.readings.get(101)?.value.storages.map(({ name }) => name),
+      k.tracker.known.readings.get(101)?.value.storages.map(({ name }) => name),
       ['new'],
     );
   });
 
   it('drops a guest that was removed, left HA or changed its type', async () => {
     k.enable();
-    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103)]));
+    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103)]));
     await k.clock.advance(minute);
     assert.deepEqual(k.known, [101, 102, 103]);
     k.answer = () => never;
-    k.keeper.update(picture([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
+    k.tracker.update(picture([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
     assert.deepEqual(k.known, []);
   });
 
   it('keeps the cached value of a guest whose configuration fails or is malformed', async () => {
     k.enable();
-    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
+    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
     await k.readIn(minute);
-    const before = k.keeper.known.readings.get(102);
+    const before = k.tracker.known.readings.get(102);
     k.answer = (path) => {
       if (path.includes('/102/')) return failure('forbidden', 'Permission check failed', 403);
       if (path.includes('/103/')) return { digest: '', scsi0: 7 };
       return { digest: '', scsi0: 'ceph:1' };
     };
-    k.keeper.invalidate([101, 102, 103, 104]);
+    k.tracker.invalidate([101, 102, 103, 104]);
     assert.equal((await k.readIn(10_000)).length, 4);
-    const storages = (vmid: number) => k.keeper.known.readings.get(vmid)?.value.storages[0]?.name;
+    const storages = (vmid: number) => k.tracker.known.readings.get(vmid)?.value.storages[0]?.name;
     assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
-    assert.equal(k.keeper.known.readings.get(102), before);
+    assert.equal(k.tracker.known.readings.get(102), before);
   });
 
   it('backs off from a failing guest', async () => {
     k.answer = () => failure('httpError', 'no', 500);
     k.enable();
-    k.keeper.update(picture([buildGuest(101)]));
+    k.tracker.update(picture([buildGuest(101)]));
     const tries = [await k.readIn(5 * minute), await k.readIn(60 * minute), await k.readIn(60 * minute)];
     assert.ok((tries[0]?.length ?? 0) >= 3);
     assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
@@ -230,7 +230,7 @@ describe('local resource tracking', () => {
   it('backs off from an unresponsive node and continues with the others', async () => {
     k.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
     k.enable();
-    k.keeper.update(picture(many));
+    k.tracker.update(picture(many));
     const requested = await k.readIn(10_000);
     assert.equal(requested.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
     assert.ok(requested.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
@@ -242,53 +242,53 @@ describe('local resource tracking', () => {
   it('skips offline nodes, unreachable clusters and clusters that reject the credential', async () => {
     k.enable();
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.keeper.update(picture([buildGuest(101, { node: 'pve2' })], { nodes }));
+    k.tracker.update(picture([buildGuest(101, { node: 'pve2' })], { nodes }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     const broken = buildCluster('prod', { freshness: { error: buildError() } });
-    k.keeper.update(picture([buildGuest(101)], { clusters: [broken] }));
+    k.tracker.update(picture([buildGuest(101)], { clusters: [broken] }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     k.answer = () => failure('unauthorized', 'no', 401);
-    k.keeper.update(picture(many));
+    k.tracker.update(picture(many));
     assert.ok((await k.readIn(5_000)).length <= 4);
   });
 
   it('reads requested guests while disabled, and waits for them', async () => {
-    k.keeper.update(picture(many));
-    const requested = k.keeper.ensure([101, 103, 999], 1_500);
+    k.tracker.update(picture(many));
+    const requested = k.tracker.ensure([101, 103, 999], 1_500);
     await settle();
     await requested;
     assert.deepEqual(await k.readIn(0), ['/nodes/pve1/qemu/101/config', '/nodes/pve1/qemu/103/config']);
     assert.deepEqual(k.known, [101, 103]);
-    await k.keeper.ensure([101, 103], 1_500);
+    await k.tracker.ensure([101, 103], 1_500);
     assert.deepEqual(await k.readIn(minute), []);
     assert.ok(k.mostRunning <= 5);
   });
 
   it('does not wait past the timeout, or for guests that cannot be read', async () => {
     k.answer = () => never;
-    k.keeper.update(picture(many));
+    k.tracker.update(picture(many));
     let isOver = false;
-    const requested = k.keeper.ensure([101], 1_500).then(() => {
+    const requested = k.tracker.ensure([101], 1_500).then(() => {
       isOver = true;
     });
     await k.clock.advance(1_400);
     assert.equal(isOver, false);
     await k.clock.advance(200);
     await requested;
-    const off = new Keeper();
-    off.keeper.update(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
-    await off.keeper.ensure([101], 1_500);
+    const off = new Fixture();
+    off.tracker.update(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
+    await off.tracker.ensure([101], 1_500);
     assert.deepEqual(off.configs, []);
   });
 
   it('notifies once per batch, and not after disposal', async () => {
     k.enable();
-    k.keeper.update(picture(many));
+    k.tracker.update(picture(many));
     await k.clock.advance(minute);
     // One notification when all are read. Until then, the polling rounds pick up partial results.
     assert.equal(k.changes, 1);
     const before = k.changes;
-    k.keeper.invalidate([101]);
+    k.tracker.invalidate([101]);
     k.dispose();
     await k.clock.advance(60 * minute);
     assert.equal(k.changes, before);
@@ -303,9 +303,9 @@ describe('local resource tracking across many clusters', () => {
       [0.3, 50],
     ] as const) {
       const pace = new GuestPace(() => load);
-      const all = Array.from({ length: 20 }, () => new Keeper(pace));
+      const all = Array.from({ length: 20 }, () => new Fixture(pace));
       for (const k of all) {
-        k.keeper.update(picture(many));
+        k.tracker.update(picture(many));
         k.enable();
       }
       for (const k of all) await k.readIn(1_000);
@@ -319,7 +319,7 @@ describe('local resource tracking across many clusters', () => {
 
 describe('replication polling', () => {
   it('runs every few minutes while enabled, and ignores disabled or removed jobs', async () => {
-    const k = new Keeper();
+    const k = new Fixture();
     k.answer = (path) =>
       path === '/cluster/replication'
         ? [
@@ -330,20 +330,20 @@ describe('replication polling', () => {
             { id: 'odd', guest: 'x', target: 'pve2' },
           ]
         : { digest: '' };
-    k.keeper.update(picture([buildGuest(101)]));
-    assert.equal(k.keeper.known.replicas, null);
+    k.tracker.update(picture([buildGuest(101)]));
+    assert.equal(k.tracker.known.replicas, null);
     k.enable();
     await k.clock.advance(11 * minute);
     assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 3);
-    assert.deepEqual([...(k.keeper.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    assert.deepEqual([...(k.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
     k.answer = () => failure('httpError', 'no', 500);
     await k.clock.advance(11 * minute);
-    assert.deepEqual([...(k.keeper.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    assert.deepEqual([...(k.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
     k.dispose();
   });
 
   it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
-    const k = new Keeper();
+    const k = new Fixture();
     const state = (vmid: number, fail_count: number) => ({
       id: `${vmid}-0`,
       guest: vmid,
@@ -359,10 +359,10 @@ describe('replication polling', () => {
     };
     k.answer = (path) => answers[path] ?? { digest: '' };
     k.enable();
-    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
+    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
     const failing = async () => {
       await k.clock.advance(6 * minute);
-      return k.keeper.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
+      return k.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
     };
     assert.deepEqual(await failing(), [
       ['101-0', null],
@@ -373,16 +373,16 @@ describe('replication polling', () => {
     assert.deepEqual(await failing(), [['103-0', null]]);
     const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.keeper.update(picture(guests, { nodes }));
+    k.tracker.update(picture(guests, { nodes }));
     assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
-    k.keeper.update(picture(guests));
+    k.tracker.update(picture(guests));
     answers['/nodes/pve2/replication'] = [];
     assert.deepEqual(await failing(), []);
     k.dispose();
   });
 
   it('reports no failures only after every node has responded', async () => {
-    const k = new Keeper();
+    const k = new Fixture();
     const answers: Record<string, unknown> = {
       '/cluster/replication': [101, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
       '/nodes/pve1/replication': [],
@@ -391,39 +391,39 @@ describe('replication polling', () => {
     k.answer = (path) => answers[path] ?? { digest: '' };
     const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
     k.enable();
-    k.keeper.update(picture(guests, { nodes: [buildNode('pve1', { online: false })] }));
-    k.keeper.update(picture(guests));
+    k.tracker.update(picture(guests, { nodes: [buildNode('pve1', { online: false })] }));
+    k.tracker.update(picture(guests));
     await k.clock.advance(minute);
-    assert.equal(k.keeper.known.failed, null);
+    assert.equal(k.tracker.known.failed, null);
     answers['/nodes/pve2/replication'] = [];
     await k.clock.advance(6 * minute);
-    assert.deepEqual(k.keeper.known.failed, []);
+    assert.deepEqual(k.tracker.known.failed, []);
     k.dispose();
   });
 
   it('returns the jobs without waiting for their states, which it reads a few nodes at a time', async () => {
-    const k = new Keeper();
+    const k = new Fixture();
     const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
     k.answer = (path) =>
       path === '/cluster/replication'
         ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
         : never;
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
-    k.keeper.update(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
-    const requested = k.keeper.ensure([], 1_500);
+    k.tracker.update(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
+    const requested = k.tracker.ensure([], 1_500);
     await settle();
     await requested;
-    assert.equal(k.keeper.known.replicas?.size, 12);
+    assert.equal(k.tracker.known.replicas?.size, 12);
     assert.equal(k.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
     k.dispose();
   });
 
   it('leaves the jobs unknown if they cannot be read', async () => {
-    const k = new Keeper();
+    const k = new Fixture();
     k.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
-    k.keeper.update(picture([buildGuest(101)]));
-    await k.keeper.ensure([101], 1_000);
-    assert.equal(k.keeper.known.replicas, null);
+    k.tracker.update(picture([buildGuest(101)]));
+    await k.tracker.ensure([101], 1_000);
+    assert.equal(k.tracker.known.replicas, null);
     assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 1);
     k.dispose();
   });

@@ -47,7 +47,7 @@ describe('a guest that a user stops in Proxmox', () => {
     } as unknown as FleetCollector;
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, followChanges: true }), token };
-    const keeper = new NetBoxSyncService({
+    const syncService = new NetBoxSyncService({
       config,
       collector,
       openFleet: (onProgress) =>
@@ -60,20 +60,20 @@ describe('a guest that a user stops in Proxmox', () => {
     const pass = async (forMs: number): Promise<void> => {
       for (let passedMs = 0; passedMs < forMs; passedMs += 250) {
         await clock.advance(250);
-        while (keeper.state.running !== null) await wait(1);
+        while (syncService.state.running !== null) await wait(1);
       }
     };
     const statusInNetBox = async (): Promise<unknown> =>
       ((await netbox.named(vms, 'web')).status as { value: unknown }).value;
     try {
-      await keeper.update({ adopt: [], subjects: null, sweep: null, startedBy: 'a test' });
+      await syncService.update({ adopt: [], subjects: null, sweep: null, startedBy: 'a test' });
       assert.equal(await statusInNetBox(), 'active');
-      keeper.start();
+      syncService.start();
       await pass(9_000);
       status = 'stopped';
       await pass(5_000);
       assert.equal(await statusInNetBox(), 'offline');
-      const { lastUpdate } = keeper.state;
+      const { lastUpdate } = syncService.state;
       assert.equal(lastUpdate?.requests.writes, 1);
       assert.equal(refreshes, 1, 'continuous polling makes another refresh unnecessary');
 
@@ -84,9 +84,9 @@ describe('a guest that a user stops in Proxmox', () => {
         removed: [],
       } as unknown as FleetDelta);
       await pass(10_000);
-      assert.equal(keeper.state.lastUpdate?.run, lastUpdate?.run);
+      assert.equal(syncService.state.lastUpdate?.run, lastUpdate?.run);
     } finally {
-      keeper.dispose();
+      syncService.dispose();
       await netbox.stop();
     }
   });

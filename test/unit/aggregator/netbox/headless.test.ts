@@ -16,7 +16,7 @@ describe('scheduled NetBox syncs', () => {
   const everyMs = 30 * 60_000;
   let netbox: NetBoxUnderTest;
   let clock: FakeClock;
-  let keeper: NetBoxSyncService;
+  let syncService: NetBoxSyncService;
 
   beforeEach(async () => {
     netbox = await startStandIn();
@@ -24,7 +24,7 @@ describe('scheduled NetBox syncs', () => {
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, everyMinutes: 30 }), token };
     const source = fleetOf({ guests: { 101: { name: 'web' } } });
-    keeper = new NetBoxSyncService({
+    syncService = new NetBoxSyncService({
       config,
       // Only the change trigger uses the collector.
       collector: {} as FleetCollector,
@@ -33,29 +33,29 @@ describe('scheduled NetBox syncs', () => {
       clock,
       logger: nullLogger,
     });
-    keeper.start();
+    syncService.start();
   });
   afterEach(async () => {
-    keeper.dispose();
+    syncService.dispose();
     await netbox.stop();
   });
 
   const pass = async (ms: number): Promise<void> => {
     await clock.advance(ms);
-    while (keeper.state.running !== null) await settle();
+    while (syncService.state.running !== null) await settle();
   };
 
   it('run on time, record who started them, and continue after a failure', async () => {
     const standIn = netbox.standIn ?? assert.fail();
-    assert.equal(keeper.state.nextUpdateAtMs, clock.now() + everyMs);
+    assert.equal(syncService.state.nextUpdateAtMs, clock.now() + everyMs);
     await pass(everyMs - 1);
     assert.equal(standIn.requests.length, 0);
     standIn.interfere = () => ({ status: 503, body: '' });
     await pass(1);
-    assert.match(keeper.state.lastError ?? '', /503/);
+    assert.match(syncService.state.lastError ?? '', /503/);
     standIn.interfere = () => null;
     await pass(everyMs);
-    assert.deepEqual([keeper.state.lastError, keeper.state.lastUpdate?.failed], [null, []]);
+    assert.deepEqual([syncService.state.lastError, syncService.state.lastUpdate?.failed], [null, []]);
     assert.match(JSON.stringify(standIn.requests.at(-1)?.body), /started by the schedule/);
   });
 
