@@ -24,7 +24,7 @@ export function act(action: PageAction): void {
 }
 
 /** Returns a table's saved layout. The caller must validate it, because another version may have written it. */
-export function keptLayout(id: string): unknown {
+export function loadLayout(id: string): unknown {
   return memory.layout[id];
 }
 

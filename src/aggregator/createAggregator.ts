@@ -224,7 +224,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
     acknowledgements = registerAcknowledgementRoutes(registrar, {
-      kept: store.acknowledgements,
+      repository: store.acknowledgements,
       journal: store.audit,
       collector,
       clock,

@@ -141,14 +141,14 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
-  const openSyncService = ({ config: kept, fault }: RegisteredNetBox): NetBoxSyncService =>
+  const openSyncService = ({ config: netboxConfig, fault }: RegisteredNetBox): NetBoxSyncService =>
     new NetBoxSyncService({
-      config: kept,
+      config: netboxConfig,
       collector,
       openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
       openClient: () => {
         if (fault !== null) throw new NetBoxRunFailure(fault);
-        return openNetBox(kept, (path) => readFileSync(path));
+        return openNetBox(netboxConfig, (path) => readFileSync(path));
       },
       clock,
       logger,

@@ -34,20 +34,20 @@ const secretForms: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Patterns for the value after a name. Values that are already redacted are skipped. */
-const kept = String.raw`(?!["']?\[redacted)`;
-const inQuery = new RegExp(`${kept}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
-const inQuotes = new RegExp(`${kept}(?:${quotedValue})`, 'y');
+const notRedacted = String.raw`(?!["']?\[redacted)`;
+const inQuery = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
+const inQuotes = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
 /** A public key is prefixed with its type. */
 const behindColon = new RegExp(
-  `${kept}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
+  `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',
 );
 /** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
-const madeUp = new RegExp(`${kept}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
+const madeUp = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
 /** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
 const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
-const optionValue = new RegExp(`${kept}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
+const optionValue = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
 
 function withoutOptionValues(text: string): string {
   let result = '';

@@ -99,9 +99,9 @@ function endChild(child: ChildProcess, { politeEndMs = usualEndMs }: ChildServic
 
 /** Returns the environment without the variables that would make the child an editor process or a debug target. */
 function childEnvironment(): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(
+  const inherited = Object.entries(process.env).filter(
     ([name]) =>
       !name.startsWith('VSCODE_') && name !== 'NODE_OPTIONS' && name !== 'ELECTRON_NO_ATTACH_CONSOLE',
   );
-  return { ...Object.fromEntries(kept), ELECTRON_RUN_AS_NODE: '1' };
+  return { ...Object.fromEntries(inherited), ELECTRON_RUN_AS_NODE: '1' };
 }

@@ -1,7 +1,7 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { markTag } from './sharedObjects.ts';
-import { fact, owned, type Ref, unlessKept, type WantedObjects } from './wanted.ts';
+import { fact, owned, type Ref, overwritable, type WantedObjects } from './wanted.ts';
 
 /** An IP address that a node or guest reports on one of its interfaces. */
 export interface WantedAddress {
@@ -52,8 +52,8 @@ export function addAddress(
       address: owned(address.toLowerCase()),
       assigned_object_type: fact(wanted.ownerType),
       assigned_object_id: fact(owner),
-      status: unlessKept(overwrite?.ip_status === true, 'active'),
-      ...(dnsName === null ? {} : { dns_name: unlessKept(overwrite?.ip_address_dns_name === true, dnsName) }),
+      status: overwritable(overwrite?.ip_status === true, 'active'),
+      ...(dnsName === null ? {} : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),
     },
   });
   return { ref, host, isV6: host.includes(':') };

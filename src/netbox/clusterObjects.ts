@@ -11,7 +11,7 @@ import {
   atFirst,
   fact,
   type Ref,
-  unlessKept,
+  overwritable,
   type WantedField,
   type WantedObjects,
   whereEmpty,
@@ -62,7 +62,7 @@ export function addCluster(
       scope_type: atFirst('dcim.site'),
       scope_id: atFirst(site),
       ...owner,
-      description: unlessKept(
+      description: overwritable(
         overwrite.cluster_description,
         isStandalone ? 'Proxmox node on its own' : 'Proxmox cluster',
       ),
@@ -144,16 +144,16 @@ function addNode(
     fields: {
       name: fact(label),
       ...place.owner,
-      device_type: unlessKept(overwrite.device_type, shared.deviceType()),
-      role: unlessKept(overwrite.device_role, shared.nodeRole()),
+      device_type: overwritable(overwrite.device_type, shared.deviceType()),
+      role: overwritable(overwrite.device_role, shared.nodeRole()),
       site: atFirst(place.site),
       cluster: fact(place.ref),
       // An unknown node state leaves the status in NetBox unchanged.
       status:
         node.online === null
           ? atFirst('offline')
-          : unlessKept(overwrite.device_status, node.online ? 'active' : 'offline'),
-      description: unlessKept(overwrite.device_description, `Proxmox node ${node.name}`),
+          : overwritable(overwrite.device_status, node.online ? 'active' : 'offline'),
+      description: overwritable(overwrite.device_description, `Proxmox node ${node.name}`),
       ...(main === undefined ? {} : { [main.isV6 ? 'primary_ip6' : 'primary_ip4']: whereEmpty(main.ref) }),
     },
   });

@@ -28,7 +28,7 @@ export class DeletionPreviews {
     const cards = this.#parts.get(`vmInterface:${vm.id}`);
     const disks = this.#parts.get(`disk:${vm.id}`);
     const addresses = cards.flatMap(({ id }) => this.#addresses.get(id));
-    const kept = addresses.filter(
+    const preserved = addresses.filter(
       (address) =>
         this.#matching.ownership(address).origin !== 'created' || this.#matching.userData(address).length > 0,
     );
@@ -42,7 +42,7 @@ export class DeletionPreviews {
         ...[...disks, ...cards].map((part) => this.#describe(part)),
         ...cards.flatMap(macsOf).map((mac) => netboxChangeMessages.macAddress({ address: mac })),
         ...addresses
-          .filter((address) => !kept.includes(address))
+          .filter((address) => !preserved.includes(address))
           .map((address) => netboxChangeMessages.ipAddress({ address: textOf(address, 'address') })),
         ...this.#present.dependentsOf(vm),
         ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
@@ -50,9 +50,9 @@ export class DeletionPreviews {
           .sort()
           .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
       ],
-      keeps: kept.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
+      keeps: preserved.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
       releases: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
-        kept
+        preserved
           .filter(({ id }) => id === fieldOf(vm, field))
           .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),
       ),

@@ -16,7 +16,7 @@ import {
   type Identity,
   owned,
   type Ref,
-  unlessKept,
+  overwritable,
   type WantedField,
   type WantedObjects,
   whereEmpty,
@@ -79,7 +79,7 @@ export function addGuest(
       ...known('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
       ...(platform === null
         ? {}
-        : { platform: unlessKept(overwrite.vm_platform, shared.platform(platform)) }),
+        : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
       ...(read === null ? {} : factsOfParts(guest, read, overwrite.vm_description)),
       ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, settings)),
     },
@@ -105,9 +105,9 @@ function typeAndRole(
   shared: SharedObjects,
   { overwrite, hasVmTypes }: NetBoxSettings,
 ): Record<string, WantedField> {
-  if (!hasVmTypes) return { role: unlessKept(overwrite.vm_role, role ?? shared.guestRole(kind)) };
+  if (!hasVmTypes) return { role: overwritable(overwrite.vm_role, role ?? shared.guestRole(kind)) };
   return {
-    virtual_machine_type: unlessKept(overwrite.vm_type, shared.vmType(kind)),
+    virtual_machine_type: overwritable(overwrite.vm_type, shared.vmType(kind)),
     ...(role === null ? {} : { role: overwrite.vm_role ? owned(role) : atFirst(role) }),
   };
 }
@@ -130,7 +130,7 @@ function factsOfParts(guest: Guest, parts: GuestParts, overwrites: boolean): Rec
   const { title, rest } = notesOf(parts.notes);
   return {
     start_on_boot: fact(parts.startsOnBoot ? 'on' : 'off'),
-    description: unlessKept(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
+    description: overwritable(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
     comments: overwrites || rest === null ? owned(rest ?? '') : atFirst(rest),
   };
 }

@@ -3,7 +3,7 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
-import { atFirst, fact, type Ref, unlessKept, type WantedObject, type WantedObjects } from './wanted.ts';
+import { atFirst, fact, type Ref, overwritable, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
@@ -39,10 +39,10 @@ export class GuestRecords {
       isSupport: cloudInit === null,
       fields: {
         virtual_machine: fact(this.#vm),
-        ciuser: unlessKept(overwrites, cloudInit?.user?.trim() ?? ''),
-        sshkeys: unlessKept(overwrites, wholeKeys),
-        sshkeys_truncated: unlessKept(overwrites, isCut),
-        ipconfig0: unlessKept(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
+        ciuser: overwritable(overwrites, cloudInit?.user?.trim() ?? ''),
+        sshkeys: overwritable(overwrites, wholeKeys),
+        sshkeys_truncated: overwritable(overwrites, isCut),
+        ipconfig0: overwritable(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
       },
     });
   }
@@ -76,8 +76,8 @@ export class GuestRecords {
         isSupport: bridge === null,
         fields: {
           vm_interface: fact(card),
-          proxbox_bridge: unlessKept(overwrites, isListed ? { ref } : null),
-          proxbox_bridge_raw_value: unlessKept(overwrites, isListed ? '' : (bridge ?? '')),
+          proxbox_bridge: overwritable(overwrites, isListed ? { ref } : null),
+          proxbox_bridge_raw_value: overwritable(overwrites, isListed ? '' : (bridge ?? '')),
         },
       });
     }

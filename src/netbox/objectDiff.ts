@@ -89,7 +89,7 @@ export class ObjectDiff {
         mayWrite(ownership, present, name, field) ||
         this.#losesAddress(object, field, fieldOf(present, name)),
     );
-    this.#remarkOnKeptFacts(
+    this.#reportPreservedValues(
       object,
       present,
       differing.filter((entry) => !due.includes(entry)),
@@ -155,8 +155,8 @@ export class ObjectDiff {
     );
   }
 
-  #remarkOnKeptFacts({ key, cluster, label }: WantedObject, present: PresentObject, kept: Fields): void {
-    const differences = kept
+  #reportPreservedValues({ key, cluster, label }: WantedObject, present: PresentObject, preserved: Fields): void {
+    const differences = preserved
       .filter(([, { isFact, upkeep }]) => isFact && upkeep === 'always')
       .map(([name, { value }]) => {
         const related = present.row[name];
@@ -235,12 +235,12 @@ export class ObjectDiff {
       return { changes: [], owned: ours };
     const before = tagsOf(present);
     const dropped = [orphanTag, ...ours].filter((key) => !object.tags.includes(key));
-    const kept = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
+    const preserved = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
     const added = this.#allowedTags(object).filter((key) => !before.includes(this.#matching.idOf(key) ?? -1));
-    const isChanged = added.length > 0 || kept.length < before.length;
+    const isChanged = added.length > 0 || preserved.length < before.length;
     return {
       changes: isChanged
-        ? [this.#change(object, 'tags', before, [...kept, ...added.map((ref) => ({ ref }))])]
+        ? [this.#change(object, 'tags', before, [...preserved, ...added.map((ref) => ({ ref }))])]
         : [],
       owned: object.tags.filter((key) => added.includes(key) || ours.includes(key)),
     };

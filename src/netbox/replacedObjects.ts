@@ -61,16 +61,16 @@ function cleared(field: string, after: WrittenValue): FieldChange {
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
 export function duplicateProblems(matching: Matching): Remark[] {
   return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }) => {
-    const kept = matching.objectOf(wanted.key);
-    if (isReplaced || kept === null) return [];
+    const preserved = matching.objectOf(wanted.key);
+    if (isReplaced || preserved === null) return [];
     const { noun } = kindFacts[object.kind];
     return {
       cluster: wanted.cluster,
       label: wanted.label,
       ...netboxFindingMessages.duplicateObject.message({
         kind: noun,
-        syncedId: kept.id,
-        syncedName: textOf(kept, 'name'),
+        syncedId: preserved.id,
+        syncedName: textOf(preserved, 'name'),
         otherId: object.id,
         otherName: textOf(object, 'name'),
       }),

@@ -13,10 +13,10 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
   ]);
-  const kept = keepNeeded(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
-  const addresses = new Set(kept.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
+  const preserved = keepNeeded(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
+  const addresses = new Set(preserved.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
-  return { ...plan, changes: kept, releases };
+  return { ...plan, changes: preserved, releases };
 }
 
 /**
@@ -28,7 +28,7 @@ export function keepNeeded(changes: readonly Change[], isWanted: (change: Change
   // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
   // user's choice.
   let hasCluster = false;
-  const kept = [...changes].reverse().filter((change) => {
+  const preserved = [...changes].reverse().filter((change) => {
     const isNeeded =
       change.action === 'create' ? needed.has(change.key) : change.kind === 'tag' && hasCluster;
     if (!isWanted(change) && !isNeeded) return false;
@@ -41,5 +41,5 @@ export function keepNeeded(changes: readonly Change[], isWanted: (change: Change
     }
     return true;
   });
-  return kept.reverse();
+  return preserved.reverse();
 }

@@ -198,7 +198,7 @@ export function atFirst(value: FieldValue): WantedField {
 }
 
 /** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
-export function unlessKept(overwrites: boolean, value: FieldValue): WantedField {
+export function overwritable(overwrites: boolean, value: FieldValue): WantedField {
   return { value, upkeep: overwrites ? 'always' : 'once', isFact: false };
 }
 

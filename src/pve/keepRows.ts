@@ -20,7 +20,7 @@ export function keepRows<T extends object>(
   if (before === undefined)
     return { rows: now.rows.map((row) => keep(row, undefined)), dropped: now.dropped };
   const old = before.rows;
-  const kept = new Array<T | undefined>(old.length).fill(undefined);
+  const reused = new Array<T | undefined>(old.length).fill(undefined);
   const added: T[] = [];
   let found = 0;
   // The index is built only if a row has changed position.
@@ -39,16 +39,16 @@ export function keepRows<T extends object>(
     }
     const next = keep(row, known);
     // A duplicate key is appended as a new row.
-    if (place === undefined || kept[place] !== undefined) added.push(next);
+    if (place === undefined || reused[place] !== undefined) added.push(next);
     else {
-      kept[place] = next;
+      reused[place] = next;
       found += 1;
     }
     changed ||= next !== known;
   }
   if (!changed && added.length === 0) return before;
   const isAsBefore = found === old.length && added.length === 0;
-  const rows = isAsBefore ? (kept as T[]) : [...kept.filter((row) => row !== undefined), ...added];
+  const rows = isAsBefore ? (reused as T[]) : [...reused.filter((row) => row !== undefined), ...added];
   if (places !== null && isAsBefore) placesOf.set(rows, places);
   return { rows, dropped: now.dropped };
 }

@@ -35,8 +35,8 @@ const powers = Array.from({ length: 23 }, (_, zeros) => 10 ** zeros);
  * Recurring strings, such as names and states, are interned up to this length and count. That is enough for a hundred
  * large clusters, and the records hold most of these strings anyway.
  */
-const longestKept = 40;
-const keptTexts = 65_536;
+const maxInternedLength = 40;
+const internTableSize = 65_536;
 
 /**
  * Field names are compared as four-byte words, including the closing quote and the colon. Each name has an entry of
@@ -90,7 +90,7 @@ export class RowScanner {
   readonly #entries = new Int32Array(entryLength * maxEntries);
   readonly #slots = new Int16Array(1 << slotBits);
   #entriesEnd = entryLength;
-  readonly #texts = new Array<string>(keptTexts).fill('');
+  readonly #texts = new Array<string>(internTableSize).fill('');
   #body: Buffer = head;
   /** A view of the body for reading four-byte words. */
   #words = noWords;
@@ -189,7 +189,7 @@ export class RowScanner {
           if (place !== -1) values[place] = value;
           at = this.#at;
         } else {
-          if (place !== -1) values[place] = this.#keptText(valueAt + 1, at, hash);
+          if (place !== -1) values[place] = this.#internedString(valueAt + 1, at, hash);
           at += 1;
         }
       } else {
@@ -245,9 +245,9 @@ export class RowScanner {
     return place;
   }
 
-  #keptText(start: number, end: number, hash: number): string {
+  #internedString(start: number, end: number, hash: number): string {
     const body = this.#body;
-    const slot = (hash ^ (hash >>> 16)) & (keptTexts - 1);
+    const slot = (hash ^ (hash >>> 16)) & (internTableSize - 1);
     const known = this.#texts[slot] as string;
     if (known.length === end - start) {
       let same = 0;
@@ -255,7 +255,7 @@ export class RowScanner {
       if (same === known.length) return known;
     }
     const text = body.toString('latin1', start, end);
-    if (text.length <= longestKept) this.#texts[slot] = text;
+    if (text.length <= maxInternedLength) this.#texts[slot] = text;
     return text;
   }
 

@@ -193,7 +193,7 @@ describe('pages and searching in a real extension host', () => {
     pick.shown.value = query;
     await eventually('every running guest', () => ids().length === running.length || undefined, ids);
     const last = pick.shown.items.at(-1);
-    const kept = ids().at(-1);
+    const activeId = ids().at(-1);
     assert.ok(last);
     pick.shown.activeItems = [last];
     await eventually('the last to be active', () => pick.shown.activeItems[0] === last || undefined);
@@ -205,7 +205,7 @@ describe('pages and searching in a real extension host', () => {
       assert.equal(pick.shown.value, query);
       await eventually(
         'the active item to stay',
-        () => Reflect.get(pick.shown.activeItems[0] ?? {}, 'hit')?.id === kept || undefined,
+        () => Reflect.get(pick.shown.activeItems[0] ?? {}, 'hit')?.id === activeId || undefined,
       );
     } finally {
       first.status = 'running';

@@ -39,7 +39,7 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   return {
     intent,
     lost: (): Alarm | undefined => model.alarms.all().find(({ kind }) => kind === 'nodeLost'),
-    kept: () => model.clusters()[0]?.record.acknowledgements,
+    acknowledgements: () => model.clusters()[0]?.record.acknowledgements,
     close(): void {
       need.dispose();
       model.dispose();
@@ -63,7 +63,7 @@ describe('an acknowledged alarm', function () {
     try {
       await waitUntil(
         'both to see the cluster',
-        () => mira.kept() !== undefined && tom.kept() !== undefined,
+        () => mira.acknowledgements() !== undefined && tom.acknowledgements() !== undefined,
         waitMs,
       );
       power(false);
@@ -84,7 +84,7 @@ describe('an acknowledged alarm', function () {
         () => tom.lost() === undefined && mira.lost() === undefined,
         waitMs,
       );
-      await waitUntil('the acknowledgement to be removed', () => tom.kept()?.length === 0, waitMs);
+      await waitUntil('the acknowledgement to be removed', () => tom.acknowledgements()?.length === 0, waitMs);
     } finally {
       mira.close();
       tom.close();

@@ -151,8 +151,8 @@ describe('the result of an operation', () => {
     await admin('/storages/pbs/retention', { pruneBackups: 'keep-last=2' });
     await admin('/storages/pbs/backups', { vmid, days: 2 });
     assert.equal((await only({ verb: 'backup', vmid, options: { storage: 'pbs' } })).reason, 'backup_limit');
-    const kept = await only({ verb: 'backup', vmid, options: { storage: 'pbs', protected: true } });
-    assert.equal(kept.status, 'succeeded');
+    const retained = await only({ verb: 'backup', vmid, options: { storage: 'pbs', protected: true } });
+    assert.equal(retained.status, 'succeeded');
   });
 
   it('is success for a rule whose comment Proxmox alters', async () => {

@@ -55,16 +55,16 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   });
 
   it('expires after a month, but is deleted only if 1,000 newer ones exist', async () => {
-    const kept = servers[0]?.opened.writeSide?.store.acknowledgements;
+    const repository = servers[0]?.opened.writeSide?.store.acknowledgements;
     const old = { alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
-    await kept?.save('lab', old);
+    await repository?.save('lab', old);
     assert.deepEqual(await seen(), [[], []]);
     await ask(tomKey, 'POST', place, { alarm: 'storageFull storage:lab/ceph', guests: [] });
-    assert.equal((await kept?.list(0))?.get('lab')?.length, 2);
+    assert.equal((await repository?.list(0))?.get('lab')?.length, 2);
     for (let more = 1; more < 1_000; more += 1)
-      await kept?.save('edge', { ...old, alarm: `${more}`, atMs: old.atMs + more });
-    await kept?.forgetBefore(stores.clock.now());
-    assert.equal((await kept?.list(0))?.get('lab')?.length, 1);
+      await repository?.save('edge', { ...old, alarm: `${more}`, atMs: old.atMs + more });
+    await repository?.forgetBefore(stores.clock.now());
+    assert.equal((await repository?.list(0))?.get('lab')?.length, 1);
   });
 
   it('is journaled once when it is created and once when it ends', async () => {
@@ -81,9 +81,9 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
   });
 
   it('is limited per cluster, even if an earlier release stored more', async () => {
-    const { acknowledgements: kept, clock } = servers[0]?.opened.writeSide?.store ?? assert.fail();
+    const { acknowledgements: repository, clock } = servers[0]?.opened.writeSide?.store ?? assert.fail();
     for (let index = 0; index <= acknowledgementLimits.alarms; index += 1)
-      await kept.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
+      await repository.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
     const { status, body } = await ask(viewerKey, 'POST', place, { alarm, guests: [] });
     assert.deepEqual([status, body.reason], [409, 'too_many_acknowledgements']);
     assert.equal((await seen())[0]?.length, acknowledgementLimits.alarms);

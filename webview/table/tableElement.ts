@@ -1,5 +1,5 @@
 import type { TableBlock, TableChange } from '../../src/contract/page.ts';
-import { act, keepLayout, keptLayout } from '../host.ts';
+import { act, keepLayout, loadLayout } from '../host.ts';
 import { DataTable } from './dataTable.ts';
 import { noLayout, type TableLayout } from './tableItems.ts';
 
@@ -16,7 +16,7 @@ export class TableElement extends HTMLElement {
     const sorted = sortedBy === undefined ? null : { ...noLayout, sort: sortedBy, descending: true };
     this.#table ??= new DataTable(this, {
       act,
-      layout: parseLayout(keptLayout(id)) ?? sorted,
+      layout: parseLayout(loadLayout(id)) ?? sorted,
       onDidChangeLayout: (layout) => keepLayout(id, layout),
     });
     this.#table.setModel(block.table);

@@ -38,7 +38,7 @@ export function withoutForms(text: string): string {
 /** Masks the value of each secret name, including an indented block below it. */
 export function withoutAssigned(text: string): string {
   const lines = text.split('\n');
-  const kept: string[] = [];
+  const output: string[] = [];
   let hiddenBelow: number | null = null;
   for (const line of lines) {
     const indent = line.length - line.trimStart().length;
@@ -47,7 +47,7 @@ export function withoutAssigned(text: string): string {
     const [head, lead = '', name = ''] = (lines.length === 1 ? null : yamlKey.exec(line)) ?? [];
     const hides = head !== undefined && isSecret(name);
     hiddenBelow = hides ? lead.length : null;
-    kept.push(hides ? `${head.trimEnd()} ${scrubbed}` : line);
+    output.push(hides ? `${head.trimEnd()} ${scrubbed}` : line);
   }
-  return replaceValues(kept.join('\n'), ({ name }) => (isSecret(name) ? value : null), scrubbed);
+  return replaceValues(output.join('\n'), ({ name }) => (isSecret(name) ? value : null), scrubbed);
 }

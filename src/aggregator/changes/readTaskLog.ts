@@ -16,7 +16,7 @@ import { taskPath } from './tasks/upid.ts';
 
 const linesPerCall = 1_000;
 /** A longer log is cut at the beginning, because a task reports its failure at the end. */
-const linesKept = 2_000;
+const maxLines = 2_000;
 const lineLength = 1_000;
 /** Total time limit, for a log that grows faster than it can be read. Each call also has its own timeout. */
 const readAtMostMs = 10_000;
@@ -58,14 +58,14 @@ async function read(cluster: IntentCluster, upid: string, path: string, clock: C
   const { lines, isWhole } = await linesOf(cluster, path, clock);
   // A secret such as a private key spans lines, so the whole text is redacted at once.
   const reported = redactText(lines.join('\n')).split('\n');
-  const kept = reported.slice(-linesKept);
+  const tail = reported.slice(-maxLines);
   return {
     cluster: cluster.key,
     upid,
     ...state,
     read_at: clock.now() / 1000,
-    lines: kept.map((line) => plainText(line, lineLength)),
-    left_out: isWhole ? (kept.length < reported.length ? 'beginning' : 'none') : 'end',
+    lines: tail.map((line) => plainText(line, lineLength)),
+    left_out: isWhole ? (tail.length < reported.length ? 'beginning' : 'none') : 'end',
   };
 }
 

@@ -72,7 +72,7 @@ export interface HistoryPage {
 
 /** Stores timeline events and last known states. */
 export interface HistoryStore {
-  readonly kept: 'store' | 'memory';
+  readonly backend: 'store' | 'memory';
   lanes(cluster: string): Promise<Lane[]>;
   /**
    * Applies changes in order and writes their events. Each event is written once across all aggregators: a change

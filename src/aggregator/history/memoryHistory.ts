@@ -62,7 +62,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
   };
 
   return {
-    kept: 'memory',
+    backend: 'memory',
     lanes: (cluster) => Promise.resolve([...lanesOf(cluster).values()]),
 
     apply(cluster, moves) {

@@ -78,7 +78,7 @@ export async function readGuestSnapshots(
 }
 
 function toStorage(storage: StorageRecord) {
-  const { type, shared, disable, 'prune-backups': prune, 'max-protected-backups': kept, ...rest } = storage;
+  const { type, shared, disable, 'prune-backups': prune, 'max-protected-backups': maxProtected, ...rest } = storage;
   // Proxmox builds these lists from sets, so their order varies.
   const sorted = (list: string | null): string | null => list?.split(',').sort().join() ?? null;
   return {
@@ -87,7 +87,7 @@ function toStorage(storage: StorageRecord) {
     content: sorted(rest.content),
     nodes: sorted(rest.nodes),
     prune_backups: prune,
-    max_protected_backups: kept,
+    max_protected_backups: maxProtected,
     shared: shared === true,
     enabled: disable !== true,
   };

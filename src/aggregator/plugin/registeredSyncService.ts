@@ -12,7 +12,7 @@ export interface RegisteredSyncServiceOptions {
 /** The sync service of the NetBox that the plugin registered, which can be added, changed or removed at run time. */
 export class RegisteredSyncService implements Disposable {
   readonly #options: RegisteredSyncServiceOptions;
-  #kept: { readonly netbox: RegisteredNetBox; readonly syncService: NetBoxSyncService } | null = null;
+  #current: { readonly netbox: RegisteredNetBox; readonly syncService: NetBoxSyncService } | null = null;
   #isDisposed = false;
 
   constructor(options: RegisteredSyncServiceOptions) {
@@ -26,16 +26,16 @@ export class RegisteredSyncService implements Disposable {
   async current(): Promise<NetBoxSyncService | null> {
     const netbox = await this.#options.registered();
     if (this.#isDisposed) return null;
-    const kept = this.#kept;
-    if (kept !== null && (kept.syncService.state.running !== null || deepEqual(kept.netbox, netbox)))
-      return kept.syncService;
-    kept?.syncService.dispose();
-    this.#kept = netbox === null ? null : { netbox, syncService: this.#options.open(netbox) };
-    return this.#kept?.syncService ?? null;
+    const current = this.#current;
+    if (current !== null && (current.syncService.state.running !== null || deepEqual(current.netbox, netbox)))
+      return current.syncService;
+    current?.syncService.dispose();
+    this.#current = netbox === null ? null : { netbox, syncService: this.#options.open(netbox) };
+    return this.#current?.syncService ?? null;
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#kept?.syncService.dispose();
+    this.#current?.syncService.dispose();
   }
 }

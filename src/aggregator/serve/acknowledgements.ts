@@ -12,7 +12,7 @@ import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface AcknowledgementsOptions {
-  readonly kept: AcknowledgementRepository;
+  readonly repository: AcknowledgementRepository;
   readonly journal: Pick<AuditJournal, 'begin' | 'complete'>;
   readonly collector: FleetCollector;
   readonly clock: Clock;
@@ -23,7 +23,7 @@ export interface AcknowledgementsOptions {
 const renewEveryMs = 5_000;
 
 /** Acknowledgements expire after a month, when their reason is likely to be forgotten. */
-const keptForMs = 30 * 24 * 3_600_000;
+const retentionMs = 30 * 24 * 3_600_000;
 
 /** The maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it. */
 const guestsMaxAgeMs = 60_000;
@@ -35,12 +35,12 @@ const guestsWaitMs = 2_000;
  */
 export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
-  { kept, journal, collector, clock, logger }: AcknowledgementsOptions,
+  { repository, journal, collector, clock, logger }: AcknowledgementsOptions,
 ): Disposable {
   let renewedMs = Number.NEGATIVE_INFINITY;
   let last: Promise<void> = Promise.resolve();
   const show = async (): Promise<void> => {
-    const byCluster = await kept.list(clock.now() - keptForMs);
+    const byCluster = await repository.list(clock.now() - retentionMs);
     for (const { key } of collector.readers)
       collector.setAcknowledgements(key, withinLimits(byCluster.get(key) ?? []));
   };
@@ -73,7 +73,7 @@ export function registerAcknowledgementRoutes(
     const { alarm } = body;
     const guests = await existingGuests(cluster, body.guests);
     const acknowledgement = { alarm, guests, by: by.actor, atMs: clock.now() };
-    const current = (await kept.list(clock.now() - keptForMs)).get(cluster) ?? [];
+    const current = (await repository.list(clock.now() - retentionMs)).get(cluster) ?? [];
     const all = [...current.filter((one) => one.alarm !== alarm), acknowledgement];
     if (withinLimits(all).length < all.length) throw tooMany(cluster);
     const details = { guests: guests.length };
@@ -84,8 +84,8 @@ export function registerAcknowledgementRoutes(
       target: alarm,
       details,
     });
-    await kept.forgetBefore(clock.now() - keptForMs);
-    await kept.save(cluster, acknowledgement);
+    await repository.forgetBefore(clock.now() - retentionMs);
+    await repository.save(cluster, acknowledgement);
     await journal.complete(entry, { result: 'succeeded' });
     await renew();
     return acknowledgement;
@@ -97,7 +97,7 @@ export function registerAcknowledgementRoutes(
       requireCluster(cluster);
       const { alarm, atMs } = body;
       // Every client reports the end of an alarm, but only the first report is journaled.
-      const found = (await kept.list(atMs))
+      const found = (await repository.list(atMs))
         .get(cluster)
         ?.find((one) => one.alarm === alarm && one.atMs === atMs);
       if (found === undefined) return { ended: false };
@@ -108,7 +108,7 @@ export function registerAcknowledgementRoutes(
         target: alarm,
         details: { acknowledged_by: found.by },
       });
-      const ended = await kept.end(cluster, alarm, atMs);
+      const ended = await repository.end(cluster, alarm, atMs);
       await journal.complete(entry, { result: ended ? 'succeeded' : 'skipped' });
       if (ended) await renew();
       return { ended };

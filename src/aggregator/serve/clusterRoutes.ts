@@ -33,13 +33,13 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
   });
   registrar.reference(routes.clusterResources, ['resources'], (answers, _params, { type }) => {
     refuseOutage(answers, 'resources');
-    const kept: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
+    const allowedTypes: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
     return rowsOfEach(answers, ({ clusterName, readings }) => {
       const failure = failureOf(readings.resources);
       if (failure !== null) return [{ [clusterName]: [toClusterResourceError(failure.message)] }];
       const rows = toClusterResources(rowsOf(readings.resources));
       const chosen =
-        kept === null ? rows : rows.filter((row) => row.type !== null && kept.includes(row.type));
+        allowedTypes === null ? rows : rows.filter((row) => row.type !== null && allowedTypes.includes(row.type));
       const malformed = malformedOf(readings.resources);
       // Mark an incomplete list, so that a missing guest is not mistaken for a deleted one.
       const gap = malformed === 0 ? [] : [toClusterResourceError(notUnderstood(malformed))];

@@ -40,10 +40,10 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     const filter = filterOf(query);
     await recorder.settle();
     const { events, next } = await store.page(filter, toPosition(query.before), query.limit ?? defaultLimit);
-    const isInMemory = store.kept === 'memory';
+    const isInMemory = store.backend === 'memory';
     return {
       serverTimeMs: clock.now(),
-      kept: store.kept,
+      kept: store.backend,
       retentionDays: config.retentionDays,
       maxRows: config.maxRows,
       recorded: (await store.recorded()).filter(

@@ -22,23 +22,23 @@ export function registerNetBoxRoutes(
     ...state,
     pluginWroteAtMs: pluginWroteAtMs(),
   });
-  const kept = async (): Promise<NetBoxSyncService> => {
+  const requireService = async (): Promise<NetBoxSyncService> => {
     const service = await findSyncService();
     if (service === null) throw ReplyError.detail(404, apiErrorMessages.netboxNotConfigured());
     return service;
   };
 
-  registrar.route(netboxRoutes.netboxState, async () => stateOf(await kept()));
+  registrar.route(netboxRoutes.netboxState, async () => stateOf(await requireService()));
 
-  registrar.route(netboxRoutes.netboxDifference, async () => explained((await kept()).compare()));
+  registrar.route(netboxRoutes.netboxDifference, async () => explained((await requireService()).compare()));
 
   registrar.route(netboxRoutes.netboxObjects, async () => ({
-    objects: await explained((await kept()).objects()),
+    objects: await explained((await requireService()).objects()),
   }));
 
   registrar.route(netboxRoutes.updateNetBox, async ({ body }, request, reply) => {
     const { adopt = [], subjects = null, sweep } = body;
-    const service = await kept();
+    const service = await requireService();
     try {
       void service.update({
         adopt,

@@ -13,7 +13,7 @@ export interface AcknowledgementRepository {
   forgetBefore(ms: number): Promise<void>;
 }
 
-const alwaysKept = 1_000;
+const minRetained = 1_000;
 
 /** Creates the repository for a database. */
 export function acknowledgementRepository(db: Kysely<StoreSchema>): AcknowledgementRepository {
@@ -51,16 +51,16 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
       return numDeletedRows > 0n;
     },
     async forgetBefore(ms) {
-      const oldestKept = db
+      const oldestRetained = db
         .selectFrom('acknowledgements')
         .select('at_ms')
         .orderBy('at_ms', 'desc')
         .limit(1)
-        .offset(alwaysKept - 1);
+        .offset(minRetained - 1);
       await db
         .deleteFrom('acknowledgements')
         .where('at_ms', '<', ms)
-        .where('at_ms', '<', oldestKept)
+        .where('at_ms', '<', oldestRetained)
         .execute();
     },
   };

@@ -37,7 +37,7 @@ type NewEvent = Omit<TimelineEventsTable, 'id'>;
 /** Creates the repository for a database. */
 export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'now'>): HistoryStore {
   return {
-    kept: 'store',
+    backend: 'store',
 
     async lanes(cluster) {
       const rows = await db.selectFrom('timeline_lanes').selectAll().where('cluster', '=', cluster).execute();

@@ -2,10 +2,10 @@ import type { Kysely } from 'kysely';
 import type { IntentPlanRow, StoreSchema } from '../database/schema.ts';
 
 /** Expired plans are kept for this long, so that a late apply gets "expired" instead of "unknown". */
-const keptAfterEndMs = 24 * 3600_000;
+const retentionMs = 24 * 3600_000;
 
 /** The newest plans are kept regardless of age, in case the clock is wrong. */
-const alwaysKept = 100;
+const minRetained = 100;
 
 export type PlanStore = ReturnType<typeof planRepository>;
 
@@ -13,16 +13,16 @@ export type PlanStore = ReturnType<typeof planRepository>;
 export function planRepository(db: Kysely<StoreSchema>) {
   return {
     async save(plan: IntentPlanRow): Promise<void> {
-      const oldestKept = db
+      const oldestRetained = db
         .selectFrom('intent_plans')
         .select('expires_at_ms')
         .orderBy('expires_at_ms', 'desc')
         .limit(1)
-        .offset(alwaysKept - 1);
+        .offset(minRetained - 1);
       await db
         .deleteFrom('intent_plans')
-        .where('expires_at_ms', '<', plan.created_at_ms - keptAfterEndMs)
-        .where('expires_at_ms', '<', oldestKept)
+        .where('expires_at_ms', '<', plan.created_at_ms - retentionMs)
+        .where('expires_at_ms', '<', oldestRetained)
         .execute();
       await db
         .insertInto('intent_plans')

@@ -4,14 +4,14 @@ import type { Acknowledgement } from './acknowledgement.ts';
 import type { Alarm } from './alarm.ts';
 
 /** An acknowledgement as it is stored between sessions. */
-export interface KeptAcknowledgement extends Acknowledgement {
+export interface StoredAcknowledgement extends Acknowledgement {
   readonly alarmId: string;
   /** The guests that were affected at that time. If another guest is affected later, the alarm becomes active again. */
   readonly guests: readonly string[];
 }
 
 /** Stored acknowledgements expire after 30 days. */
-const keptForMs = 30 * 24 * 3_600_000;
+const retentionMs = 30 * 24 * 3_600_000;
 
 /** An acknowledgement stored on a server for an alarm that has ended. */
 export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm' | 'atMs'> {
@@ -25,9 +25,9 @@ export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm
  * them.
  */
 export class Acknowledgements {
-  readonly #kept = new Map<string, KeptAcknowledgement>();
+  readonly #local = new Map<string, StoredAcknowledgement>();
   readonly #changed = new Emitter<void>();
-  readonly #toKeep = new Emitter<readonly KeptAcknowledgement[]>();
+  readonly #toKeep = new Emitter<readonly StoredAcknowledgement[]>();
   /** Fires when acknowledgements were added or restored. */
   readonly onDidChange = this.#changed.event;
   /** Fires with the local acknowledgements whenever they need to be saved. */
@@ -41,8 +41,8 @@ export class Acknowledgements {
    *
    * @param shared the acknowledgements reported by the cluster's server.
    */
-  of(alarm: Alarm, shared: readonly KeptAcknowledgement[]): Acknowledgement | null {
-    const own = this.#kept.get(alarm.id);
+  of(alarm: Alarm, shared: readonly StoredAcknowledgement[]): Acknowledgement | null {
+    const own = this.#local.get(alarm.id);
     const said = [
       ...shared.filter(({ alarmId }) => alarmId === alarm.id),
       ...(own === undefined ? [] : [own]),
@@ -54,15 +54,15 @@ export class Acknowledgements {
   /** Acknowledges alarms until they end or get worse. */
   add(alarms: readonly Alarm[], by: string, atMs: number): void {
     for (const { id, guests } of alarms)
-      this.#kept.set(id, { alarmId: id, by, atMs, guests: guests.map((guest) => guest.id) });
+      this.#local.set(id, { alarmId: id, by, atMs, guests: guests.map((guest) => guest.id) });
     this.#changed.fire();
-    this.#toKeep.fire([...this.#kept.values()]);
+    this.#toKeep.fire([...this.#local.values()]);
   }
 
   /** Removes the local acknowledgements of alarms that have ended, so that they are active if they recur. */
   end(alarmIds: readonly string[]): void {
-    const ended = alarmIds.filter((id) => this.#kept.delete(id));
-    if (ended.length > 0) this.#toKeep.fire([...this.#kept.values()]);
+    const ended = alarmIds.filter((id) => this.#local.delete(id));
+    if (ended.length > 0) this.#toKeep.fire([...this.#local.values()]);
   }
 
   /** Requests the removal of acknowledgements that are stored on a server. */
@@ -71,23 +71,23 @@ export class Acknowledgements {
   }
 
   /** Restores saved acknowledgements, skipping invalid and expired entries. */
-  restore(kept: unknown, nowMs: number): void {
-    for (const one of Array.isArray(kept) ? kept : [])
-      if (isKept(one) && nowMs - one.atMs < keptForMs) this.#kept.set(one.alarmId, one);
+  restore(saved: unknown, nowMs: number): void {
+    for (const one of Array.isArray(saved) ? saved : [])
+      if (isStoredAcknowledgement(one) && nowMs - one.atMs < retentionMs) this.#local.set(one.alarmId, one);
     this.#changed.fire();
   }
 }
 
 /** Whether an acknowledgement still covers the alarm. */
-function isAbout(said: KeptAcknowledgement, { guests, sinceMs }: Alarm): boolean {
+function isAbout(said: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
   // An alarm that started after the acknowledgement is a new occurrence.
   if (sinceMs !== null && sinceMs > said.atMs) return false;
   const then = new Set(said.guests);
   return guests.every(({ id }) => then.has(id));
 }
 
-function isKept(value: unknown): value is KeptAcknowledgement {
-  const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<Record<keyof KeptAcknowledgement, unknown>>;
+function isStoredAcknowledgement(value: unknown): value is StoredAcknowledgement {
+  const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<Record<keyof StoredAcknowledgement, unknown>>;
   return (
     typeof alarmId === 'string' && typeof by === 'string' && typeof atMs === 'number' && Array.isArray(guests)
   );

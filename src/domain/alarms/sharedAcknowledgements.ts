@@ -2,14 +2,14 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
 import { toConsoleId } from '../model/fleetIds.ts';
 import { nameOf } from '../text/actorName.ts';
-import type { KeptAcknowledgement } from './acknowledgements.ts';
+import type { StoredAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 
 /** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
   source: ConnectedRecords,
   { id, record, connection }: ClusterEntry,
-): KeptAcknowledgement[] {
+): StoredAcknowledgement[] {
   return record.acknowledgements.map(({ alarm, by, atMs, guests }) => ({
     alarmId: toConsoleId(connection.id, alarm),
     by: nameOf(by),

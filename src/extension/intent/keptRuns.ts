@@ -10,23 +10,23 @@ import type { OpenIntent } from './openIntent.ts';
 /** When the limit is exceeded, the oldest entries are removed. */
 const mostRuns = 50;
 
-const keptSchema = z.record(
+const storedRunsSchema = z.record(
   z.string(),
   z.object({ connectionId: z.string(), runUuid: z.string(), isGoing: z.boolean().default(false) }),
 );
 
 /** `isGoing` is `true` until a window has seen the run finish. */
-type KeptRun = RunPlace & { readonly isGoing: boolean };
-type Runs = Readonly<Record<string, KeptRun>>;
+type StoredRun = RunPlace & { readonly isGoing: boolean };
+type Runs = Readonly<Record<string, StoredRun>>;
 
 /**
  * Stores each document's run, so that it can be restored after a reload. It writes its own file synchronously,
  * because VS Code in a browser saves extension state only after a few seconds, and an earlier reload would lose it.
  */
-export class KeptRuns {
+export class DocumentRunStore {
   readonly #services: Pick<Services, 'runsFile' | 'registry' | 'logger'>;
   /** The last recorded run of each document, to avoid writing the file on every session change. */
-  readonly #noted = new Map<string, KeptRun | null>();
+  readonly #noted = new Map<string, StoredRun | null>();
 
   constructor(services: Pick<Services, 'runsFile' | 'registry' | 'logger'>) {
     this.#services = services;
@@ -37,11 +37,11 @@ export class KeptRuns {
    * progress.
    */
   async bringBack({ uri, session }: OpenIntent): Promise<boolean> {
-    const kept = this.#read()[uri.toString()];
-    if (kept === undefined) return false;
-    this.#noted.set(uri.toString(), kept);
+    const stored = this.#read()[uri.toString()];
+    if (stored === undefined) return false;
+    this.#noted.set(uri.toString(), stored);
     const { registry, logger } = this.#services;
-    const { isGoing, ...place } = kept;
+    const { isGoing, ...place } = stored;
     try {
       await registry.ready;
       await session.resume(place);
@@ -71,7 +71,7 @@ export class KeptRuns {
     if (this.#read()[about] !== undefined) this.#keep(about, null);
   }
 
-  #keep(about: string, run: KeptRun | null): void {
+  #keep(about: string, run: StoredRun | null): void {
     this.#noted.set(about, run);
     // Other windows write to the same file.
     const others = Object.entries(this.#read()).filter(([key]) => key !== about);
@@ -81,7 +81,7 @@ export class KeptRuns {
 
   #read(): Runs {
     try {
-      return keptSchema.parse(JSON.parse(readFileSync(this.#services.runsFile, 'utf8')));
+      return storedRunsSchema.parse(JSON.parse(readFileSync(this.#services.runsFile, 'utf8')));
     } catch {
       // The file is missing or corrupt. Runs can still be found in the Activity view.
       return {};

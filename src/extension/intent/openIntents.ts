@@ -10,7 +10,7 @@ import type { PlannedDocument, PlanSources } from '../../ui/plans/planPage.ts';
 import type { Services } from '../services.ts';
 import { goToChange, openComparison } from './comparison.ts';
 import { createIntentPort } from './intentPorts.ts';
-import { KeptRuns } from './keptRuns.ts';
+import { DocumentRunStore } from './keptRuns.ts';
 import type { OpenIntent } from './openIntent.ts';
 
 /** Tracks the open intent documents and owns their sessions. */
@@ -21,7 +21,7 @@ const readDelayMs = 250;
 /** Creates a session for each intent document, and disposes it when it is no longer needed. */
 export class OpenIntents implements Disposable {
   readonly #services: Services;
-  readonly #runs: KeptRuns;
+  readonly #runs: DocumentRunStore;
   readonly #showRun: (open: OpenIntent) => Promise<void>;
   readonly #owned = new DisposableStore();
   readonly #sessions = new Map<string, OpenIntent>();
@@ -37,7 +37,7 @@ export class OpenIntents implements Disposable {
   constructor(services: Services, showRun: (open: OpenIntent) => Promise<void>) {
     this.#services = services;
     this.#showRun = showRun;
-    this.#runs = new KeptRuns(services);
+    this.#runs = new DocumentRunStore(services);
   }
 
   /** Starts tracking the open documents and any that are opened later. */

@@ -6,7 +6,7 @@ import { settingMessages } from './settingMessages.ts';
 
 /** Schema and parser for the `proxbox.netbox` setting. */
 
-const kept = netboxConfigSchema.shape;
+const shared = netboxConfigSchema.shape;
 
 /**
  * The NetBox instance that built-in aggregators sync. Its token is stored in SecretStorage. `useHttps` determines the
@@ -22,17 +22,17 @@ const netboxSettingSchema = z.strictObject({
     .default(''),
   useHttps: z.boolean().default(true),
   ...tlsChoices,
-  sites: kept.sites,
-  tenants: kept.tenants,
-  vrfs: kept.vrfs,
-  mappings: kept.mappings,
-  excludePrefixes: kept.excludePrefixes,
-  includeTemplates: kept.includeTemplates,
-  overwrite: kept.overwrite,
-  branch: kept.branch,
-  everyMinutes: kept.everyMinutes,
-  followChanges: kept.followChanges,
-  followOwnChanges: kept.followOwnChanges,
+  sites: shared.sites,
+  tenants: shared.tenants,
+  vrfs: shared.vrfs,
+  mappings: shared.mappings,
+  excludePrefixes: shared.excludePrefixes,
+  includeTemplates: shared.includeTemplates,
+  overwrite: shared.overwrite,
+  branch: shared.branch,
+  everyMinutes: shared.everyMinutes,
+  followChanges: shared.followChanges,
+  followOwnChanges: shared.followOwnChanges,
 });
 export type NetBoxSetting = z.infer<typeof netboxSettingSchema>;
 

@@ -167,13 +167,13 @@ function rollBack(context: WriteContext): string {
       share: 1,
       run(_task, nowMs) {
         const { config, withMemory } = needSnapshot(guest, name);
-        const kept = [...guest.config].filter(([key]) => !config.has(key) && isDiskKey(guest.type, key));
+        const retained = [...guest.config].filter(([key]) => !config.has(key) && isDiskKey(guest.type, key));
         const description = guest.config.get('description');
         guest.config.clear();
         guest.pending.clear();
         for (const [key, value] of config) guest.config.set(key, value);
         if (description !== undefined) guest.config.set('description', description);
-        for (const [, value] of kept) keepUnused(guest.type, guest.config, value);
+        for (const [, value] of retained) keepUnused(guest.type, guest.config, value);
         guest.config.set('parent', name);
         guest.lock = null;
         refreshFacts(guest);

@@ -24,17 +24,17 @@ export const ofProxmox = { connectionName: '', clusterName: '' };
 export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): GuestPageModel['load'] {
   const { detail, reading, entry, model } = facts;
   if (detail === null) return { timeframe, points: [], notice: absentNotice(reading) };
-  const keptMs = keptFrom(reading, 'load');
+  const cachedAtMs = cachedAt(reading, 'load');
   if (detail.loadTimeframe !== timeframe)
     return { timeframe, points: [], notice: guestPageMessages.loadingTimeframe({ timeframe }) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
-  if (detail.loadError !== null) return { timeframe, points, notice: partNotice(detail.loadError, keptMs) };
+  if (detail.loadError !== null) return { timeframe, points, notice: partNotice(detail.loadError, cachedAtMs) };
   if (detail.guest === null) return { timeframe, points, notice: whyNotListed(entry) };
   return {
     timeframe,
     points,
-    notice: points.length === 0 ? guestPageMessages.noLoadData({ timeframe }) : ageNotice(keptMs),
+    notice: points.length === 0 ? guestPageMessages.noLoadData({ timeframe }) : ageNotice(cachedAtMs),
   };
 }
 
@@ -46,11 +46,11 @@ export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snaps
   const rows = [...(detail.snapshots ?? [])]
     .reverse()
     .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
-  const keptMs = keptFrom(reading, 'snapshots');
-  if (detail.snapshotsError !== null) return { rows, notice: partNotice(detail.snapshotsError, keptMs) };
+  const cachedAtMs = cachedAt(reading, 'snapshots');
+  if (detail.snapshotsError !== null) return { rows, notice: partNotice(detail.snapshotsError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   if (detail.snapshots === null) return { rows, notice: guestPageMessages.snapshotsNotReported() };
-  return { rows, notice: rows.length === 0 ? guestPageMessages.noSnapshots() : ageNotice(keptMs) };
+  return { rows, notice: rows.length === 0 ? guestPageMessages.noSnapshots() : ageNotice(cachedAtMs) };
 }
 
 /** Returns the recent tasks, newest first. */
@@ -61,12 +61,12 @@ export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
   const rows = [...detail.tasks]
     .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
     .map((task) => taskRow(task, clockOffsetMs, entry?.id ?? null));
-  const keptMs = keptFrom(reading, 'tasks');
-  if (detail.tasksError !== null) return { rows, notice: partNotice(detail.tasksError, keptMs) };
+  const cachedAtMs = cachedAt(reading, 'tasks');
+  if (detail.tasksError !== null) return { rows, notice: partNotice(detail.tasksError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   // Without this privilege, Proxmox lists only the token's own tasks.
   const hidden = entry === undefined ? null : whyHidden(entry.record, 'load');
-  const age = ageNotice(keptMs);
+  const age = ageNotice(cachedAtMs);
   if (hidden !== null) return { rows, notice: [hidden, age].filter((text) => text !== null).join(' ') };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noTasks() : age };
 }
@@ -80,14 +80,14 @@ export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config']
     key: plainText(key, 60),
     value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
   }));
-  const keptMs = keptFrom(reading, 'config');
+  const cachedAtMs = cachedAt(reading, 'config');
   if (detail.configError !== null)
-    return { sections, pending, notice: partNotice(detail.configError, keptMs) };
+    return { sections, pending, notice: partNotice(detail.configError, cachedAtMs) };
   if (detail.guest === null) return { sections, pending, notice: whyNotListed(entry) };
   return {
     sections,
     pending,
-    notice: detail.config === null ? guestPageMessages.configNotReported() : ageNotice(keptMs),
+    notice: detail.config === null ? guestPageMessages.configNotReported() : ageNotice(cachedAtMs),
   };
 }
 
@@ -105,16 +105,16 @@ function absentNotice(reading: GuestReading): string {
     : guestPageMessages.loading();
 }
 
-function partNotice(error: FleetError, keptMs: number | null): string {
+function partNotice(error: FleetError, cachedAtMs: number | null): string {
   const { what, why, next } = explainFleetError(error, ofProxmox);
-  return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(keptMs));
+  return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(cachedAtMs));
 }
 
-function ageNotice(keptMs: number | null): string | null {
-  return keptMs === null ? null : guestPageMessages.cachedAt({ time: clockText(keptMs) });
+function ageNotice(cachedAtMs: number | null): string | null {
+  return cachedAtMs === null ? null : guestPageMessages.cachedAt({ time: clockText(cachedAtMs) });
 }
 
 /** Returns when the cached data of a part was loaded; `null` if the part is current. */
-export function keptFrom(reading: GuestReading, part: GuestPart): number | null {
-  return reading.state === 'reading' ? null : (reading.keptFromMs?.[part] ?? null);
+export function cachedAt(reading: GuestReading, part: GuestPart): number | null {
+  return reading.state === 'reading' ? null : (reading.cachedAtMs?.[part] ?? null);
 }

@@ -10,21 +10,21 @@ import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 export const guestParts = ['config', 'status', 'snapshots', 'tasks', 'load'] as const;
 export type GuestPart = (typeof guestParts)[number];
 
-interface KeptParts {
+interface CachedParts {
   /** For each part that comes from the cache, the local time at which it was loaded. */
-  readonly keptFromMs?: Readonly<Partial<Record<GuestPart, number>>>;
+  readonly cachedAtMs?: Readonly<Partial<Record<GuestPart, number>>>;
 }
 
 /** The loading state or result of the request for a guest's details. */
 export type GuestReading =
   | { readonly state: 'reading' }
-  | ({ readonly state: 'read'; readonly detail: GuestDetail } & KeptParts)
+  | ({ readonly state: 'read'; readonly detail: GuestDetail } & CachedParts)
   /** `detail` holds the last successful response, if any. */
   | ({
       readonly state: 'failed';
       readonly error: FleetError;
       readonly detail: GuestDetail | null;
-    } & KeptParts);
+    } & CachedParts);
 
 /** The inputs for all sections of the guest page. */
 export interface GuestPageFacts {

@@ -15,23 +15,23 @@ export class GuestReadings {
     const before = this.#detail;
     let detail = reported;
     for (const part of guestParts) {
-      const kept =
-        before === null || reported[`${part}Error`] === null ? null : keptPart(part, before, reported);
+      const cached =
+        before === null || reported[`${part}Error`] === null ? null : cachedPart(part, before, reported);
       if (reported[`${part}Error`] === null) this.#readMs.set(part, nowMs);
-      else if (kept === null) this.#readMs.delete(part);
-      else detail = { ...detail, ...kept };
+      else if (cached === null) this.#readMs.delete(part);
+      else detail = { ...detail, ...cached };
     }
     this.#detail = detail;
     return {
       state: 'read',
       detail,
-      keptFromMs: this.#times(guestParts.filter((part) => reported[`${part}Error`] !== null)),
+      cachedAtMs: this.#times(guestParts.filter((part) => reported[`${part}Error`] !== null)),
     };
   }
 
   /** Returns the cached details after a failed request. */
   failed(error: FleetError): GuestReading {
-    return { state: 'failed', error, detail: this.#detail, keptFromMs: this.#times(guestParts) };
+    return { state: 'failed', error, detail: this.#detail, cachedAtMs: this.#times(guestParts) };
   }
 
   #times(parts: readonly GuestPart[]): Partial<Record<GuestPart, number>> {
@@ -45,7 +45,7 @@ export class GuestReadings {
 }
 
 /** Returns the previous value of a part; `null` if there is none, or if it is for another guest or timeframe. */
-function keptPart(part: GuestPart, before: GuestDetail, reported: GuestDetail): Partial<GuestDetail> | null {
+function cachedPart(part: GuestPart, before: GuestDetail, reported: GuestDetail): Partial<GuestDetail> | null {
   if (before.cluster !== reported.cluster || before.vmid !== reported.vmid) return null;
   switch (part) {
     case 'config':

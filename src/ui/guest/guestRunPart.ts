@@ -10,7 +10,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { keptFrom, ofProxmox } from './guestDetailParts.ts';
+import { cachedAt, ofProxmox } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageFacts } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
@@ -39,8 +39,8 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
     context === undefined || context.lastKnown !== null || memoriesOf('guest', context.cluster) !== 'none';
   const run = verdict ?? guestState(guest, { nodeLost: false });
   // Cached details are older than the metrics in the guest list.
-  const keptMs = keptFrom(facts.reading, 'status');
-  const current = keptMs === null ? status : null;
+  const cachedAtMs = cachedAt(facts.reading, 'status');
+  const current = cachedAtMs === null ? status : null;
   const cpu = current?.cpuRatio ?? guest.cpuRatio;
   const cores = current?.maxCpu ?? guest.maxCpu;
   const memory = current?.memoryBytes ?? guest.memoryBytes;
@@ -59,7 +59,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
       },
       {
         label: guestPageMessages.uptime(),
-        value: keptMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: clockText(keptMs) }),
+        value: cachedAtMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: clockText(cachedAtMs) }),
       },
       {
         label: commonMessages.cpu(),

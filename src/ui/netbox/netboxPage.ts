@@ -51,7 +51,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
 
   build(): PageContent {
     const picture = this.#poller.picture(this.about);
-    if (picture === undefined) return nothingKept;
+    if (picture === undefined) return notConfiguredContent;
     const { difference, connectionName, state } = picture;
     const clusters =
       difference === null
@@ -301,7 +301,7 @@ function netboxLink(url: string | null, about: string): Word[] {
   return url === null ? [] : [input('NetBox', about, 'open', url)];
 }
 
-const nothingKept: PageContent = {
+const notConfiguredContent: PageContent = {
   tab: 'NetBox',
   title: 'NetBox',
   subtitle: '',

@@ -118,15 +118,15 @@ export function searchFleet(
     }
   }
   const inEmpty = terms.length === 0;
-  const kept = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
-  kept.sort((a, b) => standingOf(a) - standingOf(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
+  const results = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
+  results.sort((a, b) => standingOf(a) - standingOf(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
-    hits: kept
+    hits: results
       .slice(0, hitLimit)
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
       .map((hit) => asOff(hit, whyOff(hit.id))),
-    total: kept.length,
-    hint: hintFor(kept.length, inEmpty),
+    total: results.length,
+    hint: hintFor(results.length, inEmpty),
   };
 }
 

@@ -13,18 +13,18 @@ describe('connection secrets in several browser tabs', () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   /** The browser's storage. Each tab reads it once and writes back its own full copy. */
-  let kept: Readonly<Record<string, string>> = {};
+  let persisted: Readonly<Record<string, string>> = {};
   const openTab = (): ConnectionSecrets => {
-    const own: Record<string, string> = { ...kept };
+    const own: Record<string, string> = { ...persisted };
     const storage = {
       get: async (key: string) => own[key],
       store: async (key: string, value: string) => {
         own[key] = value;
-        kept = { ...own };
+        persisted = { ...own };
       },
       delete: async (key: string) => {
         delete own[key];
-        kept = { ...own };
+        persisted = { ...own };
       },
     };
     return new ConnectionSecrets(

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { KeptRuns } from '../../../src/extension/intent/keptRuns.ts';
+import { DocumentRunStore } from '../../../src/extension/intent/keptRuns.ts';
 import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 
-type Open = Parameters<KeptRuns['note']>[0];
-type Services = ConstructorParameters<typeof KeptRuns>[0];
+type Open = Parameters<DocumentRunStore['note']>[0];
+type Services = ConstructorParameters<typeof DocumentRunStore>[0];
 
 describe('DocumentRunStore', () => {
   let folder: string;
@@ -17,8 +17,8 @@ describe('DocumentRunStore', () => {
 
   const warned: unknown[] = [];
   /** Simulates a separate window, as after a reload. */
-  const openWindow = (): KeptRuns =>
-    new KeptRuns({
+  const openWindow = (): DocumentRunStore =>
+    new DocumentRunStore({
       runsFile: path.join(folder, 'new', 'runs.json'),
       registry: { ready: Promise.resolve() },
       logger: { warn: (text: string) => warned.push(text) },

@@ -46,26 +46,26 @@ describe('commands and menus of guest operations', () => {
 
 describe('a row menu omits operations that do not apply', () => {
   const guest = (over: object) => offered({ guests: [buildGuest(150, over)] }, 'guest:demo.prod/150');
-  const kept = 'migrate snapshot deleteSnapshot backup clone moveDisk';
+  const alwaysOffered = 'migrate snapshot deleteSnapshot backup clone moveDisk';
 
   it('depending on the guest status', () => {
-    assert.equal(guest({ status: 'running' }), `shutdown stop reboot reset suspend ${kept}`);
-    assert.equal(guest({ status: 'stopped' }), `start ${kept}`);
-    assert.equal(guest({ status: 'paused' }), `stop resume ${kept}`);
+    assert.equal(guest({ status: 'running' }), `shutdown stop reboot reset suspend ${alwaysOffered}`);
+    assert.equal(guest({ status: 'stopped' }), `start ${alwaysOffered}`);
+    assert.equal(guest({ status: 'paused' }), `stop resume ${alwaysOffered}`);
     for (const status of ['guest-panicked', 'shutdown', 'a state of later versions'])
       assert.match(guest({ status }), /^stop (?!.*(start|reset|suspend))/, status);
     assert.match(guest({ status: null }), /^start shutdown stop reboot reset suspend resume/);
   });
 
   it('depending on the guest type', () => {
-    assert.equal(guest({ kind: 'lxc', status: 'running' }), `shutdown stop reboot ${kept}`);
+    assert.equal(guest({ kind: 'lxc', status: 'running' }), `shutdown stop reboot ${alwaysOffered}`);
     assert.equal(guest({ template: true, status: 'stopped' }), 'backup clone');
   });
 
   it('for HA resource rows too', () => {
     const guests = [buildGuest(150, { kind: 'lxc', status: 'running' })];
     const resources = [buildResource(150, { id: 'ha:prod/ct:150', sid: 'ct:150', kind: 'ct' })];
-    assert.equal(offered({ guests, resources }, 'ha:demo.prod/ct:150'), `shutdown stop reboot ${kept}`);
+    assert.equal(offered({ guests, resources }, 'ha:demo.prod/ct:150'), `shutdown stop reboot ${alwaysOffered}`);
   });
   it('offers Unlock on both rows of a locked guest, and only the HA commands that the cluster supports', () => {
     const { model, clock } = openModel({

@@ -356,7 +356,7 @@ export class DeletionExecutor {
   }
 
   #keep(record: DeletionRecord, work: Promise<void>): void {
-    const kept = work
+    const tracked = work
       .catch((error: unknown) =>
         this.#options.logger.error('could not follow an approved request; it will be recovered later', {
           request: record.id,
@@ -364,6 +364,6 @@ export class DeletionExecutor {
         }),
       )
       .finally(() => this.#running.delete(record.id));
-    this.#running.set(record.id, kept);
+    this.#running.set(record.id, tracked);
   }
 }

@@ -25,10 +25,10 @@ export async function tagFindings(
   ];
   if (changed.length === 0) return [];
   const { isFree, registered, allowed, isAdministrator } = await probe.tagRules();
-  const kept = isAdministrator
+  const forbidden = isAdministrator
     ? []
     : changed.filter((tag) => !allowed.has(tag) && (!isFree || registered.has(tag)));
-  return kept.length === 0
+  return forbidden.length === 0
     ? []
-    : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: kept.join(', ') }), 'tags')];
+    : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: forbidden.join(', ') }), 'tags')];
 }

@@ -233,13 +233,13 @@ export class GuestResolver implements Disposable {
     const idsOf = (wanted: readonly IntentDiff[]): number[] => [
       ...new Set(wanted.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
     ];
-    const [kept, deleted] = await Promise.all([
+    const [retained, deleted] = await Promise.all([
       readVms(client, idsOf(diffs.filter(({ op }) => op !== 'delete'))),
       // A VM that the branch deletes is still in the main schema.
       readVms(main, idsOf(diffs.filter(({ op }) => op === 'delete'))),
     ]);
     const find = async (diff: IntentDiff): Promise<NetBoxVm | null> => {
-      const vms = diff.op === 'delete' ? deleted : kept;
+      const vms = diff.op === 'delete' ? deleted : retained;
       if (diff.netbox_id != null) return vms.find(({ id }) => id === diff.netbox_id) ?? null;
       if (changes !== null) {
         const ids = changes.vmIds(diff.op);

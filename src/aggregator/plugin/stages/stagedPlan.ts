@@ -26,25 +26,25 @@ export class StagedPlan {
 
   /** Returns the next part: the selected changes and their dependencies. */
   take(isWanted: (change: Change) => boolean): NetBoxPlan {
-    const kept = keepNeeded(this.#left, isWanted);
-    const taken = new Set(kept);
+    const selected = keepNeeded(this.#left, isWanted);
+    const taken = new Set(selected);
     this.#left = this.#left.filter((change) => !taken.has(change));
-    const keys = new Set(kept.map(({ key }) => key));
+    const keys = new Set(selected.map(({ key }) => key));
     const isKnown = (field: FieldChange): boolean =>
       [field.after].flat().every((value) => !isRef(value) || this.#ids.has(value.ref) || keys.has(value.ref));
     const ripe = this.#waiting.filter(({ fields }) => fields.every(isKnown));
-    const waits = kept.flatMap((change): Change[] => {
+    const waits = selected.flatMap((change): Change[] => {
       const fields = change.fields.filter((field) => field.isLate && !isKnown(field));
       return fields.length === 0 ? [] : [{ ...change, action: 'update', fields }];
     });
     this.#waiting = [...this.#waiting.filter((change) => !ripe.includes(change)), ...waits];
-    const changes = kept
+    const changes = selected
       .map((change) => ({
         ...change,
         fields: change.fields.filter((field) => !field.isLate || isKnown(field)),
       }))
       .filter(({ action, fields }) => action !== 'update' || fields.length > 0);
-    const addresses = new Set(kept.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
+    const addresses = new Set(selected.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
     return {
       ...this.#plan,
       changes: [...changes, ...ripe],

@@ -31,10 +31,10 @@ export const moveDisk = guestVerb({
   call: {
     path: { qemu: '{guest}/move_disk', lxc: '{guest}/move_volume' },
     parameters: ['disk', 'volume', 'storage', 'delete'],
-    with: ({ disk, storage, keep_original: isKept }, { kind }) => ({
+    with: ({ disk, storage, keep_original: keepsOriginal }, { kind }) => ({
       [kind === 'lxc' ? 'volume' : 'disk']: disk,
       storage,
-      ...(isKept === true ? {} : { delete: 1 }),
+      ...(keepsOriginal === true ? {} : { delete: 1 }),
     }),
     tasks: ['qmmove', 'move_volume'],
   },

@@ -33,8 +33,8 @@ export class DeletionHarness {
     cluster.onWrite = async ({ path, params }) => {
       const old = cluster.answers.get(path) as Record<string, unknown>;
       const { digest: _digest, delete: deleted, ...values } = params;
-      const { [String(deleted ?? '')]: _gone, ...kept } = old;
-      cluster.set(path, { ...kept, ...values });
+      const { [String(deleted ?? '')]: _gone, ...retained } = old;
+      cluster.set(path, { ...retained, ...values });
       return null;
     };
     this.taskIs({ status: 'running' });

@@ -48,8 +48,8 @@ describe('deletion requests', () => {
     cluster.onWrite = async ({ path, params }) => {
       const old = cluster.answers.get(path) as Record<string, unknown>;
       const { digest: _digest, delete: deleted, ...values } = params;
-      const { [String(deleted ?? '')]: _gone, ...kept } = old;
-      cluster.set(path, { ...kept, ...values });
+      const { [String(deleted ?? '')]: _gone, ...retained } = old;
+      cluster.set(path, { ...retained, ...values });
       return null;
     };
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'running' });

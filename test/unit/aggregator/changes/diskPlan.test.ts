@@ -125,7 +125,7 @@ describe('the disks of a plan', () => {
     assert.equal(verdict.reason, 'storage_full');
   });
 
-  const kept: readonly (readonly [string, object, string])[] = [
+  const retained: readonly (readonly [string, object, string])[] = [
     ['moved', { key: 'scsi0', value: 'ceph:32' }, 'disk_move_not_offered'],
     ['shrunk', { key: 'scsi0', size_gib: 16 }, 'disk_cannot_shrink'],
     ['resized to a size given in bytes', { key: 'scsi0', size: '34359738368' }, 'disk_too_large'],
@@ -141,7 +141,7 @@ describe('the disks of a plan', () => {
     ['emptied', { key: 'scsi0', value: 'none,media=cdrom' }, 'disk_move_not_offered'],
     ['made a cloud-init drive', { key: 'scsi0', value: 'local-lvm:cloudinit' }, 'disk_move_not_offered'],
   ];
-  for (const [what, entry, code] of kept)
+  for (const [what, entry, code] of retained)
     it(`cannot be ${what} if they already exist`, async () => {
       const verdict = await planned('update', 'qemu', { disks: [entry] });
       assert.deepEqual(

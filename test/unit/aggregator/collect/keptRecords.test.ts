@@ -22,8 +22,8 @@ describe('record reuse across rounds', () => {
     const moved = rowsOf(cluster.lists['/cluster/resources']).find(({ vmid }) => vmid === 101);
     if (moved !== undefined) moved.node = 'n2';
     await cluster.round();
-    const [kept, changed] = cluster.records.guests;
-    assert.equal(kept, before[0]);
+    const [unchanged, changed] = cluster.records.guests;
+    assert.equal(unchanged, before[0]);
     assert.deepEqual(changed, { ...before[1], node: 'n2' });
   });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { KeptAcknowledgement } from '../../../../src/domain/alarms/acknowledgements.ts';
+import type { StoredAcknowledgement } from '../../../../src/domain/alarms/acknowledgements.ts';
 import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgements.ts';
 import {
   buildFencing,
@@ -103,14 +103,14 @@ describe('an acknowledgement', () => {
 
   async function lose() {
     const bench = await openAlarms();
-    const kept: (readonly KeptAcknowledgement[])[] = [];
+    const saved: (readonly StoredAcknowledgement[])[] = [];
     const { acknowledgements } = bench.model.alarms;
-    acknowledgements.onDidKeep((list) => kept.push(list));
+    acknowledgements.onDidKeep((list) => saved.push(list));
     const lost = () => ({ nodes: [buildLostNode('pve3', bench.clock.now())] });
     await bench.change(twoVotes, lost());
     acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
     const by = () => bench.alarms().find(({ kind }) => kind === 'nodeLost')?.acknowledged?.by ?? null;
-    return { ...bench, kept, lost, by };
+    return { ...bench, kept: saved, lost, by };
   }
 
   it('keeps the alarm listed and records the user', async () => {
@@ -132,12 +132,12 @@ describe('an acknowledgement', () => {
 
   it('is restored after a restart, except for invalid entries and outages that started later', async () => {
     const before = await lose();
-    const [kept] = before.kept;
+    const [saved] = before.kept;
     before.close();
     const again = await openAlarms();
     const { acknowledgements } = again.model.alarms;
     acknowledgements.restore('nonsense', again.clock.now());
-    acknowledgements.restore([null, { alarmId: 1 }, ...(kept ?? [])], again.clock.now());
+    acknowledgements.restore([null, { alarmId: 1 }, ...(saved ?? [])], again.clock.now());
     const lostMs = again.clock.now();
     await again.clock.advance(5_000);
     await again.change(twoVotes, { nodes: [buildLostNode('pve3', lostMs)] });

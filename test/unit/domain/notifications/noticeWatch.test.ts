@@ -417,21 +417,21 @@ describe('node notifications', () => {
 
   it('report the failure and recovery of a node in maintenance mode that was not drained yet', async () => {
     const bench = await openNotices();
-    const kept = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
-    bench.change({}, { nodes: [buildNode('pve4', kept)] });
+    const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
+    bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await bench.pass(minute);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), kept)] });
+    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), inMaintenance)] });
     await bench.pass(minute);
     assert.deepEqual(
       bench.reported().map(({ transition: edge }) => edge),
       ['nodeLost'],
     );
-    bench.change({}, { nodes: [lost(bench.clock.now(), { ...kept, haState: 'fence' })] });
+    bench.change({}, { nodes: [lost(bench.clock.now(), { ...inMaintenance, haState: 'fence' })] });
     await bench.pass(minute);
     bench.change(
       {},
       {
-        nodes: [lost(bench.clock.now(), { ...kept, haState: 'unknown' })],
+        nodes: [lost(bench.clock.now(), { ...inMaintenance, haState: 'unknown' })],
         resources: Array.from({ length: 9 }, (_, at) => buildResource(101 + at, { node: 'pve1' })),
       },
     );
@@ -444,10 +444,10 @@ describe('node notifications', () => {
 
   it('are not sent when a drained node goes offline or returns', async () => {
     const bench = await openNotices({ picture: { resources: [] } });
-    const kept = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
-    bench.change({}, { nodes: [buildNode('pve4', kept)] });
+    const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
+    bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await bench.pass(minute);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), kept)] });
+    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), inMaintenance)] });
     await bench.pass(20 * minute);
     bench.change(quorate, { nodes: [buildNode('pve4')] });
     await bench.pass(minute);

@@ -63,7 +63,7 @@ describe("the cache of a guest's details", () => {
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
     assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: clockText(laterMs) }));
     assert.ok(reading.state === 'failed');
-    assert.deepEqual([reading.keptFromMs?.config, reading.keptFromMs?.tasks], [laterMs, builtAtMs]);
+    assert.deepEqual([reading.cachedAtMs?.config, reading.cachedAtMs?.tasks], [laterMs, builtAtMs]);
   });
 
   it('replaces a cached part once it loads again', () => {
@@ -88,6 +88,6 @@ describe("the cache of a guest's details", () => {
   it('is empty before the first response', () => {
     const reading = new GuestReadings().failed(error);
     assert.ok(reading.state === 'failed');
-    assert.deepEqual([reading.detail, reading.keptFromMs], [null, {}]);
+    assert.deepEqual([reading.detail, reading.cachedAtMs], [null, {}]);
   });
 });

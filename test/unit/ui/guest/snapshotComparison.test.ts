@@ -3,7 +3,7 @@ import { sideText } from '../../../../src/ui/guest/snapshotComparison.ts';
 
 describe('a configuration in the snapshot diff', () => {
   it('is sorted by key and omits snapshot metadata', () => {
-    const kept = {
+    const config = {
       net10: 'b',
       net2: 'a',
       snaptime: '1700000000',
@@ -11,8 +11,8 @@ describe('a configuration in the snapshot diff', () => {
       digest: 'x',
       memory: '512',
     };
-    assert.equal(sideText(kept), 'memory: 512\nnet2: a\nnet10: b\n');
-    assert.equal(sideText({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }), sideText(kept));
+    assert.equal(sideText(config), 'memory: 512\nnet2: a\nnet10: b\n');
+    assert.equal(sideText({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }), sideText(config));
   });
 
   it('keeps the lines of a description and replaces invisible control characters', () => {

@@ -20,7 +20,7 @@ import { leftAfterStart, notRunning, refusedStart } from './startAfterRollback.t
  * Configuration keys that a rollback does not restore, or that are internal to Proxmox. In a snapshot's
  * configuration, `description` describes the snapshot.
  */
-const keptKeys: ReadonlySet<string> = new Set([
+const ignoredKeys: ReadonlySet<string> = new Set([
   'digest',
   'description',
   'parent',
@@ -128,7 +128,7 @@ export const rollBackGuest: GuardedAction = {
         message: powerChange(live.status === 'running', target?.with_memory === true),
       },
       ...keys
-        .filter((key) => !keptKeys.has(key) && now[key] !== then[key])
+        .filter((key) => !ignoredKeys.has(key) && now[key] !== then[key])
         .map(
           (key): TakenAlong => ({
             subject: 'setting',

@@ -117,7 +117,7 @@ export const moveDisk = guestVerb(declared, {
     guest.lock === null &&
     (await readDisks(api, guest)).some((one) => one.key === disk && one.storage === storage),
 
-  async obstacle(guest, { disk: key, storage, keep_original: isKept }, api) {
+  async obstacle(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
     const first = misfit(declared, guest) ?? inUse(guest);
     if (first !== null) return first;
     const disk = (await readDisks(api, guest)).find((one) => one.key === key);
@@ -126,12 +126,12 @@ export const moveDisk = guestVerb(declared, {
         code: 'disk_unknown',
         message: guestStepMessages.diskUnknown({ vmid: guest.vmid, disk: key }),
       };
-    if (isKept !== true && (isShared(disk, guest.vmid) || (await isAttachedElsewhere(api, guest, disk))))
+    if (keepsOriginal !== true && (isShared(disk, guest.vmid) || (await isAttachedElsewhere(api, guest, disk))))
       return {
         code: 'disk_shared',
         message: guestStepMessages.diskShared({ disk: key, vmid: guest.vmid }),
       };
-    const snapshot = isKept === true ? undefined : (await readUses(api, guest)).get(disk.volume);
+    const snapshot = keepsOriginal === true ? undefined : (await readUses(api, guest)).get(disk.volume);
     if (snapshot !== undefined)
       return {
         code: 'disk_in_snapshot',
