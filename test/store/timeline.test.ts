@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import type { LaneMove, SeenTask } from '../../src/aggregator/history/historyStore.ts';
+import type { StateChange, SeenTask } from '../../src/aggregator/history/historyStore.ts';
 import { buildLostNode, buildNode } from '../support/fleetBuilders.ts';
 import { brief, fleetWith, RecordedFleet } from '../unit/aggregator/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const baseMs = Date.UTC(2026, 0, 1);
 
-function move(lane: string, state: string, atMs: number, over: Partial<LaneMove> = {}): LaneMove {
+function move(lane: string, state: string, atMs: number, over: Partial<StateChange> = {}): StateChange {
   return {
-    lane,
+    subject: lane,
     kind: 'node',
     state,
     node: null,
@@ -174,7 +174,7 @@ describeOnEngines('timeline', (stores) => {
     await history.prune(baseMs + 5, 1_000);
     assert.equal((await history.page({}, null, 100)).events.length, 15);
     assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 5 }]);
-    assert.deepEqual((await history.lanes('prod')).map(({ lane }) => lane).sort(), ['began', 'node:pve1']);
+    assert.deepEqual((await history.lastStates('prod')).map(({ subject: lane }) => lane).sort(), ['began', 'node:pve1']);
     await history.prune(baseMs, 4);
     const { events } = await history.page({}, null, 100);
     assert.deepEqual(
@@ -193,7 +193,7 @@ describeOnEngines('timeline', (stores) => {
       move(`vm:${100 + index}`, 'started', baseMs, { isSilent: true }),
     );
     await history.apply('prod', moves);
-    assert.equal((await history.lanes('prod')).length, 5_000);
+    assert.equal((await history.lastStates('prod')).length, 5_000);
     assert.equal((await history.page({}, null, 10)).events.length, 0);
   });
 });

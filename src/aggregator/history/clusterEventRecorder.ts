@@ -5,7 +5,7 @@ import { type FleetListName, fleetListNames } from '../../contract/model/fleetLi
 import { ClusterTasks, type ClusterTasksOptions } from './clusterTasks.ts';
 import { compareCluster, type LastReported } from './compare.ts';
 import { compareReading } from './compareReading.ts';
-import { type HistoryStore, isSame, type Lane, type LaneMove } from './historyStore.ts';
+import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
 import { sightOf } from './sight.ts';
 
 export interface ChronicleOptions extends ClusterTasksOptions {
@@ -39,7 +39,7 @@ export class ClusterEventRecorder implements Disposable {
     guests: new Map(),
   };
   #cluster: Cluster | null = null;
-  #lanes: Map<string, Lane> | null = null;
+  #lastStates: Map<string, LastState> | null = null;
   #loading: Promise<void> | null = null;
   /** Whether the next comparison must cover every record. */
   #isDirty = true;
@@ -47,7 +47,7 @@ export class ClusterEventRecorder implements Disposable {
   readonly #lastReported: LastReported = new Map();
   #lastGoodMs: number | null = null;
   #lastSeenMs = 0;
-  #pending: LaneMove[] = [];
+  #pending: StateChange[] = [];
   #writing: Promise<void> | null = null;
   #retry: Disposable | null = null;
   #isDisposed = false;
@@ -72,12 +72,12 @@ export class ClusterEventRecorder implements Disposable {
     }
     this.#cluster = changed.clusters[0] ?? this.#cluster;
     if (this.#cluster === null || this.#isDisposed) return;
-    if (this.#lanes === null) {
+    if (this.#lastStates === null) {
       this.#isDirty = true;
       this.#startLoading();
       return;
     }
-    this.#compare(this.#cluster, this.#lanes, changed, removed, removedNames);
+    this.#compare(this.#cluster, this.#lastStates, changed, removed, removedNames);
   }
 
   /** Resolves when all queued changes were written or the write has failed. */
@@ -100,19 +100,19 @@ export class ClusterEventRecorder implements Disposable {
 
   async #load(): Promise<void> {
     try {
-      const lanes = await this.#options.store.lanes(this.#options.key);
-      this.#lanes = new Map(lanes.map((last) => [last.lane, last]));
-      this.#lastGoodMs = this.#lanes.get('reading')?.seenAtMs ?? this.#lastGoodMs;
+      const lastStates = await this.#options.store.lastStates(this.#options.key);
+      this.#lastStates = new Map(lastStates.map((last) => [last.subject, last]));
+      this.#lastGoodMs = this.#lastStates.get('reading')?.seenAtMs ?? this.#lastGoodMs;
     } catch (error) {
       this.#noteFailure(error);
     }
-    if (this.#lanes !== null && this.#cluster !== null && !this.#isDisposed)
-      this.#compare(this.#cluster, this.#lanes, emptyRecords(), []);
+    if (this.#lastStates !== null && this.#cluster !== null && !this.#isDisposed)
+      this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
   }
 
   #compare(
     cluster: Cluster,
-    lanes: Map<string, Lane>,
+    lastStates: Map<string, LastState>,
     changed: FleetRecords,
     removed: readonly string[],
     removedNames: ReadonlyMap<number, string> = new Map(),
@@ -127,8 +127,8 @@ export class ClusterEventRecorder implements Disposable {
     this.#isDirty = false;
     this.#sightKey = sightKey;
     const moves = [
-      ...compareReading(lanes.get('reading'), cluster, this.#lastGoodMs),
-      ...compareCluster(lanes, {
+      ...compareReading(lastStates.get('reading'), cluster, this.#lastGoodMs),
+      ...compareCluster(lastStates, {
         cluster,
         lostNodes,
         lastReported: this.#lastReported,
@@ -140,7 +140,7 @@ export class ClusterEventRecorder implements Disposable {
         afterMs: this.#lastGoodMs,
       }),
     ];
-    for (const move of moves) lanes.set(move.lane, laneAfter(move, lanes.get(move.lane)));
+    for (const move of moves) lastStates.set(move.subject, stateAfter(move, lastStates.get(move.subject)));
     for (const move of moves) this.#pending.push(move);
     const isGood = freshness.error === null && freshness.lastSuccessMs !== null;
     if (isGood) this.#lastGoodMs = freshness.lastSuccessMs;
@@ -153,8 +153,8 @@ export class ClusterEventRecorder implements Disposable {
 
   /** Writes the changes that arrived during the last write. */
   #compareAgain(): void {
-    if (this.#cluster !== null && this.#lanes !== null)
-      this.#compare(this.#cluster, this.#lanes, emptyRecords(), []);
+    if (this.#cluster !== null && this.#lastStates !== null)
+      this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
   }
 
   #lostNodes(): Set<string> {
@@ -198,13 +198,13 @@ export class ClusterEventRecorder implements Disposable {
   }
 
   /** Adopts the stored states. If another aggregator has changed one, the next comparison covers every record. */
-  #adopt(lanes: readonly Lane[]): void {
-    const waiting = new Set(this.#pending.map(({ lane }) => lane));
-    for (const stored of lanes) {
-      const own = this.#lanes?.get(stored.lane);
-      if (waiting.has(stored.lane)) continue;
+  #adopt(lastStates: readonly LastState[]): void {
+    const waiting = new Set(this.#pending.map(({ subject }) => subject));
+    for (const stored of lastStates) {
+      const own = this.#lastStates?.get(stored.subject);
+      if (waiting.has(stored.subject)) continue;
       if (own === undefined || !isSame(own, stored)) this.#isDirty = true;
-      this.#lanes?.set(stored.lane, stored);
+      this.#lastStates?.set(stored.subject, stored);
     }
   }
 
@@ -216,7 +216,7 @@ export class ClusterEventRecorder implements Disposable {
     if (this.#isDisposed) return;
     this.#retry = this.#options.clock.setTimeout(() => {
       this.#retry = null;
-      if (this.#lanes === null) this.#startLoading();
+      if (this.#lastStates === null) this.#startLoading();
       else this.#compareAgain();
     }, retryMs);
   }
@@ -227,14 +227,14 @@ export class ClusterEventRecorder implements Disposable {
       moves: this.#pending.length,
     });
     this.#pending = [];
-    this.#lanes = null;
+    this.#lastStates = null;
     this.#isDirty = true;
   }
 }
 
-function laneAfter(move: LaneMove, known: Lane | undefined): Lane {
+function stateAfter(move: StateChange, known: LastState | undefined): LastState {
   return {
-    lane: move.lane,
+    subject: move.subject,
     state: move.state,
     node: move.node ?? known?.node ?? null,
     atMs: move.atMs,

@@ -2,7 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { isSame, type Lane, type LaneMove } from './historyStore.ts';
+import { isSame, type LastState, type StateChange } from './historyStore.ts';
 import {
   type Observation,
   observeCluster,
@@ -19,7 +19,7 @@ import { type Sight, sightOf, type WatchedList } from './sight.ts';
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
 
 /** The last known states of a cluster, by subject. */
-export type KnownLanes = ReadonlyMap<string, Lane>;
+export type KnownStates = ReadonlyMap<string, LastState>;
 
 /**
  * When each currently unreported subject or list was last reported. It is kept between comparisons, so that a change
@@ -67,18 +67,18 @@ const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
 };
 
 /** Returns the state changes in a snapshot, in no particular order. */
-export function compareCluster(known: KnownLanes, comparison: Comparison): LaneMove[] {
+export function compareCluster(known: KnownStates, comparison: Comparison): StateChange[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
   const sight = sightOf(cluster);
-  const moves: LaneMove[] = [];
+  const moves: StateChange[] = [];
   const note = (seen: Observation, isFirst: boolean, listReportedMs: number | null): void => {
-    const before = known.get(seen.lane);
+    const before = known.get(seen.subject);
     if (seen.state === '') {
-      if (before !== undefined && !lastReported.has(seen.lane)) lastReported.set(seen.lane, listReportedMs);
+      if (before !== undefined && !lastReported.has(seen.subject)) lastReported.set(seen.subject, listReportedMs);
       if (before !== undefined || !isFirst) return;
     }
-    const reportedMs = lastReported.get(seen.lane);
-    if (seen.state !== '') lastReported.delete(seen.lane);
+    const reportedMs = lastReported.get(seen.subject);
+    if (seen.state !== '') lastReported.delete(seen.subject);
     if (before !== undefined && isSame(seen, before)) return;
     const isFencing = seen.kind === 'node' && (seen.state === 'fence' || before?.state === 'fence');
     moves.push({
@@ -118,7 +118,7 @@ function earliest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? null : Math.min(a, b);
 }
 
-function listsOf(known: KnownLanes, { records, lostNodes }: Comparison, sight: Sight): Listed[] {
+function listsOf(known: KnownStates, { records, lostNodes }: Comparison, sight: Sight): Listed[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
   return [
     { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, sight)) },
@@ -133,23 +133,23 @@ function listsOf(known: KnownLanes, { records, lostNodes }: Comparison, sight: S
 }
 
 /** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
-function departures(known: KnownLanes, comparison: Comparison, sight: Sight, list: WatchedList): LaneMove[] {
+function departures(known: KnownStates, comparison: Comparison, sight: Sight, list: WatchedList): StateChange[] {
   const { records, isWhole, removed, removedNames, atMs, afterMs } = comparison;
   if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
   const present = isWhole
-    ? new Set(records[recordLists[list]].flatMap(({ id }) => laneOfRecord(id) ?? []))
+    ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
     : null;
   const missing =
     present === null
-      ? removed.flatMap((id) => laneOfRecord(id) ?? [])
-      : [...known.keys()].filter((lane) => !present.has(lane));
-  return missing.flatMap((lane): LaneMove[] => {
-    const before = known.get(lane);
-    if (listOf(lane) !== list || before === undefined || before.state === 'removed') return [];
-    const vmid = /^(?:vm|ct|guest):(\d+)$/.exec(lane)?.[1];
+      ? removed.flatMap((id) => subjectOfRecord(id) ?? [])
+      : [...known.keys()].filter((subject) => !present.has(subject));
+  return missing.flatMap((subject): StateChange[] => {
+    const before = known.get(subject);
+    if (listOf(subject) !== list || before === undefined || before.state === 'removed') return [];
+    const vmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
     return [
       {
-        lane,
+        subject,
         kind: kinds[list],
         state: 'removed',
         node: null,
@@ -165,22 +165,22 @@ function departures(known: KnownLanes, comparison: Comparison, sight: Sight, lis
 }
 
 /** Returns the list that a subject belongs to, or `null` for cluster-wide subjects. */
-function listOf(lane: string): WatchedList | null {
+function listOf(subject: string): WatchedList | null {
   for (const list of ['nodes', 'guests', 'rules', 'groups'] as const)
-    if (lane.startsWith(prefixes[list])) return list;
-  return /^(vm|ct):/.test(lane) ? 'services' : null;
+    if (subject.startsWith(prefixes[list])) return list;
+  return /^(vm|ct):/.test(subject) ? 'services' : null;
 }
 
 /** Record IDs have the format `kind:cluster/name`. */
-function laneOfRecord(id: string): string | null {
+function subjectOfRecord(id: string): string | null {
   const match = /^(node|guest|rule|group|ha):[^/]+\/(.+)$/.exec(id);
   if (match?.[1] === undefined || match[2] === undefined) return null;
   return match[1] === 'ha' ? match[2] : `${match[1]}:${match[2]}`;
 }
 
-function beginning(lane: string, atMs: number): LaneMove {
+function beginning(subject: string, atMs: number): StateChange {
   return {
-    lane,
+    subject,
     kind: 'reading',
     state: 'read',
     node: null,

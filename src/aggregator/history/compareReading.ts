@@ -1,5 +1,5 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { Lane, LaneMove } from './historyStore.ts';
+import type { LastState, StateChange } from './historyStore.ts';
 
 /** Timeline events about the aggregator's own polling of a cluster. */
 
@@ -25,10 +25,10 @@ const readingMove = {
  * @param lastGoodMs the last successful poll by any aggregator before this round.
  */
 export function compareReading(
-  known: Lane | undefined,
+  known: LastState | undefined,
   cluster: Cluster,
   lastGoodMs: number | null,
-): LaneMove[] {
+): StateChange[] {
   const { freshness } = cluster;
   if (freshness.error !== null) {
     if (known === undefined || known.state !== 'read') return [];
@@ -46,11 +46,11 @@ export function compareReading(
   }
   const readMs = freshness.lastSuccessMs;
   if (readMs === null) return [];
-  const read: LaneMove = { ...readingMove, state: 'read', atMs: readMs, afterMs: lastGoodMs, detail: null };
+  const read: StateChange = { ...readingMove, state: 'read', atMs: readMs, afterMs: lastGoodMs, detail: null };
   if (known === undefined)
     return [
       { ...read, detail: 'began' },
-      { ...read, lane: 'began', isSilent: true },
+      { ...read, subject: 'began', isSilent: true },
     ];
   if (known.state !== 'read') return [read];
   const longestMs = Math.max(shortestPauseMs, 3 * (freshness.intervalMs ?? 0));

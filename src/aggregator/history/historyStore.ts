@@ -6,9 +6,9 @@ import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent
  * The last known state of a subject, such as a node, an HA resource or quorum. Snapshots are compared with these
  * states. They are stored with the events, so a restart does not repeat events.
  */
-export interface Lane {
+export interface LastState {
   /** The event's `subject`. An `all:…` subject marks that a list has a baseline, so later members are new. */
-  readonly lane: string;
+  readonly subject: string;
   /** Empty if the subject exists but its state was never reported. */
   readonly state: string;
   readonly node: string | null;
@@ -19,8 +19,8 @@ export interface Lane {
 }
 
 /** An observed change in the state of a subject. */
-export interface LaneMove {
-  readonly lane: string;
+export interface StateChange {
+  readonly subject: string;
   readonly kind: FleetEventKind;
   readonly state: string;
   readonly node: string | null;
@@ -73,16 +73,16 @@ export interface HistoryPage {
 /** Stores timeline events and last known states. */
 export interface HistoryStore {
   readonly backend: 'store' | 'memory';
-  lanes(cluster: string): Promise<Lane[]>;
+  lastStates(cluster: string): Promise<LastState[]>;
   /**
    * Applies changes in order and writes their events. Each event is written once across all aggregators: a change
    * that is already stored, or older than the stored state, is skipped.
    *
    * @returns the resulting states of the affected subjects.
    */
-  apply(cluster: string, moves: readonly LaneMove[]): Promise<Lane[]>;
+  apply(cluster: string, moves: readonly StateChange[]): Promise<LastState[]>;
   /** Records a successful poll, and returns the current state of the subject `reading`. */
-  see(cluster: string, atMs: number): Promise<Lane | null>;
+  see(cluster: string, atMs: number): Promise<LastState | null>;
   saveTasks(cluster: string, tasks: readonly SeenTask[]): Promise<void>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
@@ -99,7 +99,7 @@ export type MoveVerdict = 'event' | 'silent' | 'skip';
 export const clockSlackMs = 5 * 60_000;
 
 /** Decides how to store a change. Both store implementations use this rule. */
-export function classifyChange(move: LaneMove, known: Lane | undefined, nowMs: number): MoveVerdict {
+export function classifyChange(move: StateChange, known: LastState | undefined, nowMs: number): MoveVerdict {
   if (known === undefined) return move.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
   if (move.isSilent || isSame(move, known)) return 'skip';
@@ -120,6 +120,6 @@ export function isSame(
 }
 
 /** Returns the ID of an event, which is the same on every aggregator. */
-export function eventId(cluster: string, lane: string, seq: number): string {
-  return `${cluster}/${lane}#${seq}`;
+export function eventId(cluster: string, subject: string, seq: number): string {
+  return `${cluster}/${subject}#${seq}`;
 }

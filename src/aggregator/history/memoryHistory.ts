@@ -8,8 +8,8 @@ import {
   type HistoryPosition,
   type HistoryStore,
   classifyChange,
-  type Lane,
-  type LaneMove,
+  type LastState,
+  type StateChange,
   type SeenTask,
 } from './historyStore.ts';
 import { taskEvent } from './taskEvents.ts';
@@ -26,17 +26,17 @@ interface Row {
  * @param maxRows the maximum number of events.
  */
 export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = systemClock): HistoryStore {
-  const clusters = new Map<string, Map<string, Lane & { readonly seq: number }>>();
+  const clusters = new Map<string, Map<string, LastState & { readonly seq: number }>>();
   const rows: Row[] = [];
   const taskRows = new Map<string, Row>();
   let written = 0;
   /** Events before this time may have been dropped. */
   let droppedBeforeMs = 0;
 
-  const lanesOf = (cluster: string) => {
-    const lanes = clusters.get(cluster) ?? new Map<string, Lane & { readonly seq: number }>();
-    clusters.set(cluster, lanes);
-    return lanes;
+  const statesOf = (cluster: string) => {
+    const lastStates = clusters.get(cluster) ?? new Map<string, LastState & { readonly seq: number }>();
+    clusters.set(cluster, lastStates);
+    return lastStates;
   };
   /** Inserts an event in chronological order. */
   const insert = (event: FleetEvent): Row => {
@@ -63,30 +63,30 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
 
   return {
     backend: 'memory',
-    lanes: (cluster) => Promise.resolve([...lanesOf(cluster).values()]),
+    lastStates: (cluster) => Promise.resolve([...statesOf(cluster).values()]),
 
     apply(cluster, moves) {
-      const lanes = lanesOf(cluster);
+      const lastStates = statesOf(cluster);
       for (const move of moves) {
-        const known = lanes.get(move.lane);
+        const known = lastStates.get(move.subject);
         const verdict = classifyChange(move, known, clock.now());
         if (verdict === 'skip') continue;
-        const { lane, state, atMs } = move;
+        const { subject, state, atMs } = move;
         const seq = (known?.seq ?? 0) + 1;
-        const seenAtMs = lane === 'reading' && state === 'read' ? atMs : (known?.seenAtMs ?? null);
-        lanes.set(lane, { lane, state, node: move.node ?? known?.node ?? null, atMs, seenAtMs, seq });
+        const seenAtMs = subject === 'reading' && state === 'read' ? atMs : (known?.seenAtMs ?? null);
+        lastStates.set(subject, { subject, state, node: move.node ?? known?.node ?? null, atMs, seenAtMs, seq });
         if (verdict === 'event') insert(eventOf(cluster, move, known, seq));
       }
-      return Promise.resolve(moves.flatMap(({ lane }) => lanes.get(lane) ?? []));
+      return Promise.resolve(moves.flatMap(({ subject }) => lastStates.get(subject) ?? []));
     },
 
     see(cluster, atMs) {
-      const lanes = lanesOf(cluster);
-      const known = lanes.get('reading');
+      const lastStates = statesOf(cluster);
+      const known = lastStates.get('reading');
       if (known === undefined) return Promise.resolve(null);
       if (known.state === 'read')
-        lanes.set('reading', { ...known, seenAtMs: laterSight(known.seenAtMs, atMs) });
-      return Promise.resolve(lanes.get('reading') ?? null);
+        lastStates.set('reading', { ...known, seenAtMs: laterSight(known.seenAtMs, atMs) });
+      return Promise.resolve(lastStates.get('reading') ?? null);
     },
 
     saveTasks(cluster, tasks) {
@@ -98,8 +98,8 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
 
     recorded: () =>
       Promise.resolve(
-        [...clusters].flatMap(([cluster, lanes]) => {
-          const began = lanes.get('began');
+        [...clusters].flatMap(([cluster, lastStates]) => {
+          const began = lastStates.get('began');
           return began === undefined ? [] : [{ cluster, sinceMs: Math.max(began.atMs, droppedBeforeMs) }];
         }),
       ),
@@ -127,12 +127,12 @@ function laterSight(knownMs: number | null, atMs: number): number {
   return knownMs === null || knownMs > atMs + clockSlackMs ? atMs : Math.max(atMs, knownMs);
 }
 
-function eventOf(cluster: string, move: LaneMove, known: Lane | undefined, seq: number): FleetEvent {
+function eventOf(cluster: string, move: StateChange, known: LastState | undefined, seq: number): FleetEvent {
   return {
-    id: eventId(cluster, move.lane, seq),
+    id: eventId(cluster, move.subject, seq),
     cluster,
     kind: move.kind,
-    subject: move.lane,
+    subject: move.subject,
     vmid: move.vmid,
     name: move.name,
     atMs: move.atMs,

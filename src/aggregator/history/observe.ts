@@ -11,7 +11,7 @@ import type { Sight } from './sight.ts';
 
 /** The observed state of a subject. */
 export interface Observation {
-  readonly lane: string;
+  readonly subject: string;
   readonly kind: FleetEventKind;
   /** Empty if the state was not reported. */
   readonly state: string;
@@ -33,7 +33,7 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
   return [
     {
       ...plain,
-      lane: 'quorum',
+      subject: 'quorum',
       kind: 'quorum',
       state: reported(quorum.state, statusRead),
       detail:
@@ -43,21 +43,21 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
     },
     {
       ...plain,
-      lane: 'quorumDevice',
+      subject: 'quorumDevice',
       kind: 'quorum',
       state: reported(quorum.device.state, statusRead && sections.qdevice.state === 'read'),
       detail: quorum.device.rawState,
     },
     {
       ...plain,
-      lane: 'master',
+      subject: 'master',
       kind: 'master',
       state: reported(master.state, haRead),
       node: master.node,
     },
     {
       ...plain,
-      lane: 'arming',
+      subject: 'arming',
       kind: 'arming',
       state: fencing.state === 'notOffered' ? '' : reported(fencing.state, haRead),
       detail: fencing.resourceMode,
@@ -69,7 +69,7 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
 export function observeNode(node: ClusterNode, sight: Sight): Observation {
   return {
     ...plain,
-    lane: `node:${node.name}`,
+    subject: `node:${node.name}`,
     kind: 'node',
     state: nodeState(node, sight),
     node: node.name,
@@ -87,7 +87,7 @@ function nodeState(node: ClusterNode, sight: Sight): string {
 /** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
 export function observeLrm({ name, lrm }: ClusterNode, sight: Sight): Observation {
   const isReported = sight.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
-  return { ...plain, lane: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
+  return { ...plain, subject: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
 }
 
 /** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
@@ -95,14 +95,14 @@ export function observeWanted(resource: HaResource, sight: Sight): Observation {
   const { sid, requestState, vmid, name } = resource;
   const wanted = requestState === 'enabled' ? 'started' : requestState;
   const state = sight.services === 'whole' ? (wanted ?? '') : '';
-  return { ...plain, lane: `wanted:${sid}`, kind: 'service', state, vmid, name };
+  return { ...plain, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 
 /** Observes the actual state and node of an HA resource. */
 export function observeService(resource: HaResource): Observation {
   return {
     ...plain,
-    lane: resource.sid,
+    subject: resource.sid,
     kind: 'service',
     state: resource.state === 'unknown' ? '' : (resource.state ?? ''),
     node: resource.node,
@@ -122,7 +122,7 @@ export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, befor
   const reported = guest.status === 'unknown' ? '' : (guest.status ?? '');
   return {
     ...plain,
-    lane: `guest:${guest.vmid}`,
+    subject: `guest:${guest.vmid}`,
     kind: 'guest',
     state: isOnLostNode ? (isOff(before || reported) ? '' : 'nodeLost') : reported,
     node: guest.node,
@@ -155,7 +155,7 @@ export function observeRule(rule: HaRule): Observation {
     rule.disabled === null ? 'disabled: not told' : rule.disabled ? 'disabled' : null,
     Object.keys(rule.errors).length > 0 ? 'infeasible' : null,
   ];
-  return { ...plain, lane: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
+  return { ...plain, subject: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
 }
 
 /** Observes the definition of an HA group. As with rules, the text must stay stable. */
@@ -165,7 +165,7 @@ export function observeGroup(group: HaGroup): Observation {
     group.restricted === null ? 'restricted: not told' : group.restricted ? 'restricted' : null,
     group.nofailback === null ? 'failback: not told' : group.nofailback ? 'no failback' : null,
   ];
-  return { ...plain, lane: `group:${group.name}`, kind: 'rule', state: definition(parts) };
+  return { ...plain, subject: `group:${group.name}`, kind: 'rule', state: definition(parts) };
 }
 
 function limitVerb(isStrict: boolean | null): string {

@@ -14,8 +14,8 @@ import {
   type HistoryFilter,
   type HistoryStore,
   classifyChange,
-  type Lane,
-  type LaneMove,
+  type LastState,
+  type StateChange,
   type SeenTask,
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
@@ -39,24 +39,24 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
   return {
     backend: 'store',
 
-    async lanes(cluster) {
+    async lastStates(cluster) {
       const rows = await db.selectFrom('timeline_lanes').selectAll().where('cluster', '=', cluster).execute();
-      return rows.map(toLane);
+      return rows.map(toLastState);
     },
 
     async apply(cluster, moves) {
       // Every aggregator locks rows in the same order, which prevents deadlocks.
-      const ordered = [...moves].sort((a, b) => (a.lane < b.lane ? -1 : a.lane > b.lane ? 1 : 0));
+      const ordered = [...moves].sort((a, b) => (a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0));
       return db.transaction().execute(async (within) => {
-        const known = await readLanes(within, cluster, ordered);
-        await beginLanes(within, cluster, ordered, known);
+        const known = await readStates(within, cluster, ordered);
+        await insertNewStates(within, cluster, ordered, known);
         const events: NewEvent[] = [];
         for (const move of ordered) {
-          const event = await moveLane(within, cluster, move, known, clock.now());
+          const event = await applyChange(within, cluster, move, known, clock.now());
           if (event !== null) events.push(event);
         }
         await writeEvents(within, events);
-        return [...known.values()].map(toLane);
+        return [...known.values()].map(toLastState);
       });
     },
 
@@ -81,7 +81,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .selectAll()
         .where((where) => where.and(of))
         .executeTakeFirst();
-      return row === undefined ? null : toLane(row);
+      return row === undefined ? null : toLastState(row);
     },
 
     async saveTasks(cluster, tasks) {
@@ -177,15 +177,15 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
 }
 
 /** The stored states by subject. The map is updated as changes are applied. */
-type StoredLanes = Map<string, TimelineLaneRow>;
+type StoredStates = Map<string, TimelineLaneRow>;
 
-async function readLanes(
+async function readStates(
   db: Transaction<StoreSchema>,
   cluster: string,
-  moves: readonly LaneMove[],
-): Promise<StoredLanes> {
-  const names = [...new Set(moves.map(({ lane }) => lane))];
-  const known: StoredLanes = new Map();
+  moves: readonly StateChange[],
+): Promise<StoredStates> {
+  const names = [...new Set(moves.map(({ subject: lane }) => lane))];
+  const known: StoredStates = new Map();
   for (const part of chunks(names, rowsPerStatement)) {
     const rows = await db
       .selectFrom('timeline_lanes')
@@ -199,47 +199,47 @@ async function readLanes(
 }
 
 /** Inserts new subjects in bulk, because the first snapshot of a cluster has thousands. */
-async function beginLanes(
+async function insertNewStates(
   db: Transaction<StoreSchema>,
   cluster: string,
-  moves: readonly LaneMove[],
-  known: StoredLanes,
+  moves: readonly StateChange[],
+  known: StoredStates,
 ): Promise<void> {
-  const first = new Map<string, LaneMove>();
+  const first = new Map<string, StateChange>();
   for (const move of moves)
-    if (move.isSilent && !known.has(move.lane) && !first.has(move.lane)) first.set(move.lane, move);
+    if (move.isSilent && !known.has(move.subject) && !first.has(move.subject)) first.set(move.subject, move);
   for (const part of chunks([...first.values()], rowsPerStatement)) {
     await db
       .insertInto('timeline_lanes')
-      .values(part.map((move) => laneRow(cluster, move, null)))
+      .values(part.map((move) => stateRow(cluster, move, null)))
       .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
       .execute();
-    for (const [lane, row] of await readLanes(db, cluster, part)) known.set(lane, row);
+    for (const [lane, row] of await readStates(db, cluster, part)) known.set(lane, row);
   }
 }
 
 /** Applies a change with compare-and-set on its sequence number. Returns the event to write, or `null`. */
-async function moveLane(
+async function applyChange(
   db: Transaction<StoreSchema>,
   cluster: string,
-  move: LaneMove,
-  known: StoredLanes,
+  move: StateChange,
+  known: StoredStates,
   nowMs: number,
 ): Promise<NewEvent | null> {
   for (let tries = 0; tries < maxTries; tries += 1) {
-    const before = known.get(move.lane);
-    const verdict = classifyChange(move, before === undefined ? undefined : toLane(before), nowMs);
+    const before = known.get(move.subject);
+    const verdict = classifyChange(move, before === undefined ? undefined : toLastState(before), nowMs);
     if (verdict === 'skip') return null;
-    const row = laneRow(cluster, move, before ?? null);
+    const row = stateRow(cluster, move, before ?? null);
     if (await isWritten(db, row, before)) {
-      known.set(move.lane, row);
+      known.set(move.subject, row);
       return verdict === 'event' ? eventRow(move, row, before) : null;
     }
-    const fresh = (await readLanes(db, cluster, [move])).get(move.lane);
-    if (fresh !== undefined) known.set(move.lane, fresh);
+    const fresh = (await readStates(db, cluster, [move])).get(move.subject);
+    if (fresh !== undefined) known.set(move.subject, fresh);
   }
   throw new Error(
-    `could not update timeline subject ${move.lane} of ${cluster} because of repeated concurrent changes`,
+    `could not update timeline subject ${move.subject} of ${cluster} because of repeated concurrent changes`,
   );
 }
 
@@ -305,8 +305,8 @@ function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, fi
   ];
 }
 
-function laneRow(cluster: string, move: LaneMove, before: TimelineLaneRow | null): TimelineLaneRow {
-  const { lane, state, atMs } = move;
+function stateRow(cluster: string, move: StateChange, before: TimelineLaneRow | null): TimelineLaneRow {
+  const { subject: lane, state, atMs } = move;
   return {
     cluster,
     lane,
@@ -318,7 +318,7 @@ function laneRow(cluster: string, move: LaneMove, before: TimelineLaneRow | null
   };
 }
 
-function eventRow(move: LaneMove, lane: TimelineLaneRow, before: TimelineLaneRow | undefined): NewEvent {
+function eventRow(move: StateChange, lane: TimelineLaneRow, before: TimelineLaneRow | undefined): NewEvent {
   return {
     cluster: lane.cluster,
     lane: lane.lane,
@@ -359,8 +359,8 @@ function taskRow(cluster: string, task: SeenTask): NewEvent {
   };
 }
 
-function toLane(row: TimelineLaneRow): Lane {
-  return { lane: row.lane, state: row.state, node: row.node, atMs: row.at_ms, seenAtMs: row.seen_at_ms };
+function toLastState(row: TimelineLaneRow): LastState {
+  return { subject: row.lane, state: row.state, node: row.node, atMs: row.at_ms, seenAtMs: row.seen_at_ms };
 }
 
 function toEvent(row: TimelineEventRow): FleetEvent {

@@ -2,10 +2,10 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { LaneState } from './laneStates.ts';
+import type { RecordedState } from './laneStates.ts';
 
 /** Returns the current state of a timeline subject in the vocabulary of recorded events; `null` if it is unknown. */
-export function currentLane(model: FleetModel, entry: ClusterEntry, subject: string): LaneState | null {
+export function currentState(model: FleetModel, entry: ClusterEntry, subject: string): RecordedState | null {
   const reason = model.lastKnown(entry.id);
   const { quorum, master, fencing } = entry.record;
   if (reason === 'stale' || reason === 'neverRead') return null;
@@ -21,26 +21,26 @@ export function currentLane(model: FleetModel, entry: ClusterEntry, subject: str
       : reported({ kind: 'arming', subject, state: fencing.state, node: null });
   if (subject.startsWith('node:')) {
     const node = model.node(model.nodeId(entry.id, subject.slice('node:'.length)));
-    return node === undefined ? null : nodeLane(subject, node);
+    return node === undefined ? null : currentNodeState(subject, node);
   }
   if (subject.startsWith('guest:')) {
     const id = model.guestId(entry.id, Number(subject.slice('guest:'.length)));
     const guest = model.guest(id);
     if (guest === undefined) return null;
     const loss = guest.node === null ? undefined : model.lossOf(model.nodeId(entry.id, guest.node));
-    if (loss === undefined) return guestLane(subject, guest);
+    if (loss === undefined) return currentGuestState(subject, guest);
     return loss.ran.has(id) ? { kind: 'guest', subject, state: 'nodeLost', node: guest.node } : null;
   }
   const resource = model.resource(model.resourceId(entry.id, subject));
-  return resource === undefined ? null : serviceLane(subject, resource);
+  return resource === undefined ? null : currentResourceState(subject, resource);
 }
 
-function reported(lane: LaneState): LaneState | null {
-  return lane.state === 'unknown' || lane.state === '' ? null : lane;
+function reported(recorded: RecordedState): RecordedState | null {
+  return recorded.state === 'unknown' || recorded.state === '' ? null : recorded;
 }
 
 /** Derives a node's state in the same way as the aggregator's event recorder. */
-function nodeLane(subject: string, node: ClusterNode): LaneState | null {
+function currentNodeState(subject: string, node: ClusterNode): RecordedState | null {
   if (node.online === null) return null;
   const state =
     node.haState === 'fence'
@@ -55,10 +55,10 @@ function nodeLane(subject: string, node: ClusterNode): LaneState | null {
   return { kind: 'node', subject, state, node: node.name };
 }
 
-function guestLane(subject: string, guest: Guest): LaneState | null {
+function currentGuestState(subject: string, guest: Guest): RecordedState | null {
   return reported({ kind: 'guest', subject, state: guest.status ?? '', node: guest.node });
 }
 
-function serviceLane(subject: string, resource: HaResource): LaneState | null {
+function currentResourceState(subject: string, resource: HaResource): RecordedState | null {
   return reported({ kind: 'service', subject, state: resource.state ?? '', node: resource.node });
 }

@@ -7,7 +7,7 @@ import { isProblemTone, notReportedState, stateView, withLabel } from '../../dom
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { laneState } from './laneStates.ts';
+import { formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 import { momentText } from './timeText.ts';
@@ -92,13 +92,13 @@ export function stateAfter(event: FleetEvent): StateView {
       recordedStateMessages.recordingStartedExplanation(),
     );
   if (event.to === null) return notReportedState(recordedStateMessages.newStateNotReported());
-  return laneState({ ...event, state: event.to });
+  return formatRecordedState({ ...event, state: event.to });
 }
 
 /** Returns the state before an event; `null` for new subjects and for tasks. */
 export function stateBefore(event: FleetEvent): StateView | null {
   if (event.from === null || event.kind === 'task') return null;
-  return laneState({ ...event, state: event.from, node: event.fromNode });
+  return formatRecordedState({ ...event, state: event.from, node: event.fromNode });
 }
 
 /** Formats the state change of an event: "Online → Offline", "New: Started on pve1". */

@@ -11,13 +11,13 @@ import { recordedStateMessages } from './recordedStateMessages.ts';
 /** Maps the states in recorded events to display states. */
 
 /** The state of a timeline subject at one point in time. */
-export type LaneState = Pick<FleetEvent, 'kind' | 'subject'> & {
+export type RecordedState = Pick<FleetEvent, 'kind' | 'subject'> & {
   readonly state: string;
   readonly node: string | null;
 };
 
 /** Returns the display state for a recorded state. Unrecognized states are shown verbatim. */
-export function laneState({ kind, subject, state, node }: LaneState): StateView {
+export function formatRecordedState({ kind, subject, state, node }: RecordedState): StateView {
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':

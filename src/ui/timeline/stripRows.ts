@@ -4,10 +4,10 @@ import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { currentLane } from './currentLanes.ts';
+import { currentState } from './currentLanes.ts';
 import { subjectText } from './eventRows.ts';
 import { guestPieces } from './guestPieces.ts';
-import { blindSpans, lanePieces, type Piece, type Span, spansIn, stripText, toSegments } from './strips.ts';
+import { blindSpans, subjectIntervals, type Piece, type Span, spansIn, stripText, toSegments } from './strips.ts';
 import type { FeedPicture } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
@@ -68,7 +68,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     ),
   );
   const without = (subject: string, isIn: (state: string) => boolean): Span[] =>
-    spansIn(eventsOf(subject), currentLane(model, entry, subject), window, isIn);
+    spansIn(eventsOf(subject), currentState(model, entry, subject), window, isIn);
   // Without quorum, HA data is stale. An offline node does not report its guests.
   const blindOrMemory = [...blind, ...without('quorum', (state) => state === 'notQuorate')];
   const lost = new Map(
@@ -77,10 +77,10 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       .map((subject) => [subject.slice('node:'.length), without(subject, (state) => lostStates.has(state))]),
   );
   const piecesOf = (subject: string): Piece[] =>
-    lanePieces({
+    subjectIntervals({
       window,
       events: eventsOf(subject),
-      current: currentLane(model, entry, subject),
+      current: currentState(model, entry, subject),
       ...(/^(?:vm|ct|guest):/.test(subject) ? { blindOn: lost } : {}),
     });
   const toStrip = (id: string, label: string, pieces: readonly Piece[], action: Strip['action']): Strip => {
@@ -135,7 +135,7 @@ function clusterSubjects(
     (subject) =>
       events.has(subject) ||
       subject === 'quorum' ||
-      (isAlone && subject !== 'quorumDevice' && currentLane(model, entry, subject) !== null),
+      (isAlone && subject !== 'quorumDevice' && currentState(model, entry, subject) !== null),
   );
   const nodes = isAlone
     ? [...model.index(entry.id).ids.node].flatMap((id) => {
@@ -156,7 +156,7 @@ function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubjec
   const down = [...model.index(entry.id).ids.node]
     .flatMap((id) => [...(model.lossOf(id)?.ran ?? [])])
     .flatMap((id) => model.guest(id) ?? [])
-    .filter(({ vmid }) => currentLane(model, entry, `guest:${vmid}`)?.state === 'nodeLost')
+    .filter(({ vmid }) => currentState(model, entry, `guest:${vmid}`)?.state === 'nodeLost')
     .map(({ vmid }) => vmid);
   return [...new Set([...withEvents, ...down])].sort((a, b) => a - b);
 }

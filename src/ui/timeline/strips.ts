@@ -2,7 +2,7 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { StripSegment } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { type LaneState, laneState } from './laneStates.ts';
+import { type RecordedState, formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 import { momentText } from './timeText.ts';
@@ -20,7 +20,7 @@ export interface StripInput {
   /** Events of one subject, oldest first. */
   readonly events: readonly FleetEvent[];
   /** The current state; `null` if it is unknown. */
-  readonly current: LaneState | null;
+  readonly current: RecordedState | null;
   /** The time from which the events are complete. */
   readonly completeFromMs: number;
   /** Spans in which the cluster was not polled or its data was stale. */
@@ -65,7 +65,7 @@ export interface Piece extends Span {
 const lossWords: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
 
 /** Returns a subject's state intervals. The state is unknown while the subject's node was offline. */
-export function lanePieces(input: Pick<StripInput, 'window' | 'events' | 'current' | 'blindOn'>): Piece[] {
+export function subjectIntervals(input: Pick<StripInput, 'window' | 'events' | 'current' | 'blindOn'>): Piece[] {
   let pieces = piecesOf(input);
   for (const [node, spans] of input.blindOn ?? [])
     for (const span of spans)
@@ -116,10 +116,10 @@ function piecesOf({ window, events, current }: Pick<StripInput, 'window' | 'even
   return pieces.map((piece) => clip(piece, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
 }
 
-function pieceOf(lane: LaneState | null): Omit<Piece, keyof Span> {
-  if (lane === null) return { state: notReported, word: '', node: null };
-  const { state, node } = lane;
-  return { state: state === 'removed' ? null : laneState(lane), word: state, node };
+function pieceOf(recorded: RecordedState | null): Omit<Piece, keyof Span> {
+  if (recorded === null) return { state: notReported, word: '', node: null };
+  const { state, node } = recorded;
+  return { state: state === 'removed' ? null : formatRecordedState(recorded), word: state, node };
 }
 
 function clip<T extends Span>(piece: T, window: Span): T {
@@ -197,7 +197,7 @@ export function blindSpans(events: readonly FleetEvent[], window: Span): Span[] 
 /** Returns the spans in which a subject's state matched a predicate, given its events, oldest first. */
 export function spansIn(
   events: readonly FleetEvent[],
-  current: LaneState | null,
+  current: RecordedState | null,
   window: Span,
   isIn: (state: string) => boolean,
 ): Span[] {

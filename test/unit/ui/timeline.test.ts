@@ -20,7 +20,7 @@ import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
 import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
 import {
   blindSpans,
-  lanePieces,
+  subjectIntervals,
   type StripInput,
   stripText,
   toSegments,
@@ -257,7 +257,7 @@ describe('event descriptions', () => {
 });
 
 describe('strips', () => {
-  const segmentsOf = (input: StripInput) => toSegments(lanePieces(input), input);
+  const segmentsOf = (input: StripInput) => toSegments(subjectIntervals(input), input);
   const window = { fromMs: ago(60), toMs: builtAtMs };
   const segments = (events: readonly FleetEvent[], over: Partial<StripInput> = {}): string[] =>
     brief(

@@ -95,7 +95,7 @@ export class RunWorker {
     try {
       const ended = [...this.#items];
       const open = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
-      const lane = async (): Promise<void> => {
+      const worker = async (): Promise<void> => {
         for (const [index, item] of open) {
           const end = await this.#finishItem(item);
           await this.#control.save(end);
@@ -106,7 +106,7 @@ export class RunWorker {
       await Promise.all(
         // Earlier releases did not store the concurrency, so any of their items may be in progress.
         Array.from({ length: this.#run.at_once ?? ended.length }, () =>
-          lane().catch((error: unknown) => {
+          worker().catch((error: unknown) => {
             this.#failure ??= error;
           }),
         ),
