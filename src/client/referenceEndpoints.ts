@@ -34,7 +34,7 @@ export class ReferenceEndpoints {
   readonly #lost = new Map<number, FleetError>();
   #names: ReadonlyMap<number, string | null> = new Map();
   readonly #clusters = new Map<number, string>();
-  #isLooking = false;
+  #isProbing = false;
 
   /** The query that excludes the failing endpoints, or `undefined` if there are none. */
   get query(): Readonly<Record<string, string>> | undefined {
@@ -67,24 +67,24 @@ export class ReferenceEndpoints {
   }
 
   /** Probes failing and new endpoints, unless a probe is already running. Never rejects. */
-  async lookForLost(client: HttpClient): Promise<void> {
-    if (this.#isLooking || this.#lost.size === 0) return;
-    this.#isLooking = true;
+  async probeFailing(client: HttpClient): Promise<void> {
+    if (this.#isProbing || this.#lost.size === 0) return;
+    this.#isProbing = true;
     try {
-      await this.#look(client, (id) => this.#lost.has(id) || !this.#names.has(id));
+      await this.#probe(client, (id) => this.#lost.has(id) || !this.#names.has(id));
     } catch {
       // The next poll will report the error.
     } finally {
-      this.#isLooking = false;
+      this.#isProbing = false;
     }
   }
 
   /** Probes every endpoint individually. Rejects if the server cannot list them or rejects the key. */
-  lookAtAll(client: HttpClient): Promise<void> {
-    return this.#look(client, () => true);
+  probeAll(client: HttpClient): Promise<void> {
+    return this.#probe(client, () => true);
   }
 
-  async #look(client: HttpClient, isDue: (id: number) => boolean): Promise<void> {
+  async #probe(client: HttpClient, isDue: (id: number) => boolean): Promise<void> {
     const listed = await client.request({ method: 'GET', path: endpointsPath, deadlineMs });
     const failure = replyFailure(listed, '');
     if (failure !== null) throw new ClientError(failure);

@@ -67,13 +67,13 @@ interface Round {
 /** Requests everything, and retries once without the endpoints that make the server fail. */
 async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promise<Round> {
   // Runs in the background, so that the poll does not wait for failing endpoints.
-  void endpoints.lookForLost(client);
+  void endpoints.probeFailing(client);
   const first = await readOnce(client, endpoints);
   const failure = failureOf(first.answers);
   if (failure === null) return first;
   if (refusals.has(failure.code) || failure.code === 'notOffered') throw new ClientError(failure);
   try {
-    await endpoints.lookAtAll(client);
+    await endpoints.probeAll(client);
   } catch (error) {
     const { code } = toFleetError(error);
     throw refusals.has(code) ? error : new ClientError(failure);

@@ -2,7 +2,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
 /** Interval between checks for event loop stalls, in milliseconds. */
-const lookEveryMs = 100;
+const checkIntervalMs = 100;
 
 /** A check that is later than this counts as a stall. Smaller delays are normal in a busy process. Milliseconds. */
 const noticedMs = 50;
@@ -24,8 +24,8 @@ export class CallDeadlines {
   readonly #clock: Clock;
   /** Number of open deadlines. A Set would keep the responses of finished calls in memory (see `SingleFlight`). */
   #open = 0;
-  #look: Disposable | null = null;
-  #lookedAtMs = 0;
+  #stallTimer: Disposable | null = null;
+  #checkedAtMs = 0;
   #stoodStillMs = 0;
 
   constructor(clock: Clock = systemClock) {
@@ -35,7 +35,7 @@ export class CallDeadlines {
   /** Starts a deadline. The caller must dispose it when the call ends. */
   start(limitMs: number): CallDeadline {
     const abort = new AbortController();
-    if (this.#look === null) this.#lookLater();
+    if (this.#stallTimer === null) this.#scheduleStallCheck();
     const startedMs = this.#clock.monotonicMs();
     const stoodStillBeforeMs = this.#totalMs();
     let latestMs: number | null = null;
@@ -62,23 +62,23 @@ export class CallDeadlines {
         if (isOpen) this.#open -= 1;
         isOpen = false;
         if (this.#open > 0) return;
-        this.#look?.dispose();
-        this.#look = null;
+        this.#stallTimer?.dispose();
+        this.#stallTimer = null;
       },
     };
   }
 
-  #lookLater(): void {
-    this.#lookedAtMs = this.#clock.monotonicMs();
-    this.#look = this.#clock.setTimeout(() => {
+  #scheduleStallCheck(): void {
+    this.#checkedAtMs = this.#clock.monotonicMs();
+    this.#stallTimer = this.#clock.setTimeout(() => {
       this.#stoodStillMs = this.#totalMs();
-      this.#lookLater();
-    }, lookEveryMs);
+      this.#scheduleStallCheck();
+    }, checkIntervalMs);
   }
 
   /** Returns the total stall time, including a stall that may have just ended. */
   #totalMs(): number {
-    const lateMs = this.#clock.monotonicMs() - this.#lookedAtMs - lookEveryMs;
+    const lateMs = this.#clock.monotonicMs() - this.#checkedAtMs - checkIntervalMs;
     return this.#stoodStillMs + (lateMs > noticedMs ? lateMs : 0);
   }
 }

@@ -72,7 +72,7 @@ export class Evidence {
   }
 
   /** Whether an object without source info was created by a sync, rather than by a user who added the `proxbox` tag. */
-  looksSynced(object: PresentObject): boolean {
+  wasCreatedBySync(object: PresentObject): boolean {
     return (
       isMarked(object) &&
       (/^(?:Synced from Proxmox|Proxmox (?:node|cluster|standalone))\b/i.test(

@@ -26,7 +26,7 @@ export function vidOf(card: PresentObject | null): unknown {
 }
 
 /** Returns the VIDs to query. The list is empty if every interface already has its desired VID. */
-export function vidsToLookFor(
+export function vidsToQuery(
   wanted: WantedObjects,
   present: PresentObjects,
   subjects: SubjectMatching,

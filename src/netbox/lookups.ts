@@ -100,7 +100,7 @@ export function namesNewThings(
 }
 
 /** Returns the desired addresses that have not been found on their device or VM. */
-export function addressesToLookFor(
+export function addressesToQuery(
   wanted: WantedObjects,
   present: PresentObjects,
   subjects: SubjectMatching,
@@ -141,7 +141,7 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 };
 
 /** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
-export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
+export function recordKindsToQuery(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
   if (wanted.ofKind('pluginCluster').length === 0) return [];
   const hasClusters = clusterIds(wanted, present).length > 0 || present.wasRequested('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>

@@ -164,7 +164,7 @@ export class SubjectMatching {
         why: netboxFindingMessages.mappingInUse.message(params),
       };
     for (const former of noted) this.#displaced.set(former, { object: former, wanted, isReplaced: true });
-    return found(object, memoryOf(object) === null && !this.evidence.looksSynced(object));
+    return found(object, memoryOf(object) === null && !this.evidence.wasCreatedBySync(object));
   }
 
   /** Matches by the object's source info, or by a link in the plugin. */
@@ -286,7 +286,7 @@ export class SubjectMatching {
     if (memory !== null)
       return this.#requestAdoption(wanted, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
     const hasSameName = isSameName(textOf(object, 'name'), wanted.label);
-    if (hasSameName && this.evidence.looksSynced(object)) return found(object);
+    if (hasSameName && this.evidence.wasCreatedBySync(object)) return found(object);
     return this.#requestAdoption(
       wanted,
       object,

@@ -34,11 +34,11 @@ describe('the status bar item in a real extension host', () => {
 
   it('does not show a healthy state before quorum is reported', async () => {
     const seen = new Set<string>();
-    const look = (): void => {
+    const recordText = (): void => {
       const quorum = parts.services.model.clusters()[0]?.record.quorum.state;
       if (quorum !== 'quorate') seen.add(text() ?? '');
     };
-    const subscription = parts.services.model.onDidChangeNow(look);
+    const subscription = parts.services.model.onDidChangeNow(recordText);
     try {
       await showSimulator(simulated);
     } finally {

@@ -108,21 +108,21 @@ describe('the Clusters tree in a real extension host', () => {
     const announced: (RowElement | null)[] = [];
     // The test cannot control how many rows change: two missed polls on a busy machine make a whole cluster stale. So
     // compare each refreshed row with its previous content.
-    const lookOf = (element?: RowElement): string =>
+    const serialize = (element?: RowElement): string =>
       JSON.stringify([
         element === undefined ? null : provider.getTreeItem(element),
         provider.getChildren(element).map(({ id }) => id),
       ]);
-    const looks = new Map([undefined, ...before.values()].map((element) => [element?.id, lookOf(element)]));
+    const rendered = new Map([undefined, ...before.values()].map((element) => [element?.id, serialize(element)]));
     const unchanged: string[] = [];
     const subscriptions = [
       treeView.view.onDidCollapseElement(({ element }) => collapsed.push(element.id)),
       provider.onDidChangeTreeData((elements) => {
         announced.push(...(elements ?? [null]));
         for (const element of elements ?? [undefined]) {
-          const look = lookOf(element);
-          if (looks.get(element?.id) === look) unchanged.push(element?.id ?? 'the whole tree');
-          looks.set(element?.id, look);
+          const serialized = serialize(element);
+          if (rendered.get(element?.id) === serialized) unchanged.push(element?.id ?? 'the whole tree');
+          rendered.set(element?.id, serialized);
         }
       }),
     ];

@@ -109,7 +109,7 @@ describe('consoles of guests and nodes', () => {
     const visitor = new RfbVisitor(reader);
     assert.equal(await visitor.enter(String(answer.body.password)), 0);
     assert.equal(visitor.name, 'web-1');
-    assert.ok((await visitor.look(false)).dots.length > 100_000);
+    assert.ok((await visitor.requestUpdate(false)).dots.length > 100_000);
     reader.socket.close();
   });
 

@@ -30,9 +30,9 @@ async function foresee<Reply>(
 }
 
 /** Polls slowly enough for the rate limit until the condition is met. The test timeout ends it otherwise. */
-async function eventually<T>(look: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
+async function eventually<T>(read: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
   for (;;) {
-    const value = await look();
+    const value = await read();
     if (isMet(value)) return value;
     await sleep(100);
   }

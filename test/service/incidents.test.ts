@@ -46,7 +46,7 @@ function openConsole({ collector }: Service, isOtherBroken: boolean) {
   const tree = createFleetTree(model, systemClock);
   const subscription = collector.onDidChange(() => connection.show(collector.snapshot(), systemClock.now()));
   return {
-    look(): FirstLines {
+    read(): FirstLines {
       const { text, tooltipMarkdown } = summarizeQuorum(model, systemClock.now());
       const rows = tree.children(null).map((id) => `${tree.row(id)?.label} ${tree.row(id)?.description}`);
       return { bar: text, rows: rows.join('\n'), hover: tooltipMarkdown.replaceAll('\\', '') };
@@ -246,17 +246,17 @@ describe('the status bar reports the incident when', () => {
       if (isThere) await begin();
       const shown = openConsole(service, isOtherBroken);
       const need = service.collector.watch({ ties: true });
-      let seen = shown.look();
+      let seen = shown.read();
       try {
         while (!isThere && !messagePattern(quorumStateMessages.quorate).test(seen.rows)) {
           await sleep(100);
-          seen = shown.look();
+          seen = shown.read();
         }
         if (!isThere) await begin();
         const untilMs = Date.now() + 45_000;
         while (!(bar.test(seen.bar) && hover.test(seen.hover)) && Date.now() < untilMs) {
           await sleep(100);
-          seen = shown.look();
+          seen = shown.read();
         }
         assert.match(seen.bar, bar, seen.rows);
         assert.match(seen.hover, hover);

@@ -147,7 +147,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
    * Returns whether the aggregator is still checking the result of a call that was in flight at the kill. That takes
    * ten minutes, because Proxmox may start the task that late.
    */
-  const isLookedUp = (vmid: number): boolean => {
+  const isRecovering = (vmid: number): boolean => {
     const store = new DatabaseSync(storeFile, { readOnly: true });
     const found = store
       .prepare(
@@ -163,7 +163,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
 
   /** Returns the stored result of a step; `null` while it is neither finished nor being recovered. */
   const toldSoFar = (vmid: number): Reported | null => {
-    if (isLookedUp(vmid)) return { status: 'running', outcome: null, message: 'being looked up' };
+    if (isRecovering(vmid)) return { status: 'running', outcome: null, message: 'being looked up' };
     const store = new DatabaseSync(storeFile, { readOnly: true });
     const found = store
       .prepare('SELECT status, outcome, message FROM intent_run_items WHERE vmid = ? AND ended_at_ms > 0')
@@ -288,11 +288,11 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       // Retry after a lost response, as the extension does.
       if ((await answer) === null) await send(order.person, 'POST', order.route, order.body);
       let ends: readonly Reported[] | null = null;
-      for (let look = 0; ends === null && look < 1_200; look += 1) {
+      for (let check = 0; ends === null && check < 1_200; check += 1) {
         ends = await order.ends();
         if (ends !== null) break;
         await wait(50);
-        if (look <= 40 || parts.length > 1 || !parts.some((part) => isLookedUp(part.vmid))) continue;
+        if (check <= 40 || parts.length > 1 || !parts.some((part) => isRecovering(part.vmid))) continue;
         const soFar = parts.flatMap((part) => toldSoFar(part.vmid) ?? []);
         if (soFar.length === parts.length) ends = soFar;
       }

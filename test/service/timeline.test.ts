@@ -10,9 +10,9 @@ import { brief } from '../unit/aggregator/history/harness.ts';
 import { configFor, request, type Service, startService } from './harness.ts';
 
 /** Polls until the result meets a condition. The test timeout ends it otherwise. */
-async function eventually<T>(look: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
+async function eventually<T>(read: () => Promise<T>, isMet: (value: T) => boolean): Promise<T> {
   for (;;) {
-    const value = await look();
+    const value = await read();
     if (isMet(value)) return value;
     await sleep(50);
   }

@@ -40,12 +40,12 @@ function checkGrammar(row: Row): void {
 }
 
 /** A long life of all clusters: quiet, moving, failing, recovering. */
-async function liveThrough(probe: WorldProbe, look: () => void): Promise<void> {
+async function liveThrough(probe: WorldProbe, inspect: () => void): Promise<void> {
   const { world } = probe;
   const watch = async (seconds: number): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {
       await probe.seconds(5);
-      look();
+      inspect();
     }
   };
   await watch(15);

@@ -101,15 +101,15 @@ describe('consoles as a real cluster offers them', () => {
     const visitor = new RfbVisitor(await new SocketReader(visit(offered)).opened());
     assert.equal(await visitor.enter(offered.password ?? ''), 0);
     assert.equal(visitor.name, 'web-2');
-    const all = await visitor.look(false);
+    const all = await visitor.requestUpdate(false);
     assert.equal(all.dots.length, visitor.width * visitor.height * 4);
-    const changes = visitor.look(true);
+    const changes = visitor.requestUpdate(true);
     visitor.press('r'.charCodeAt(0));
     const { top, dots } = await changes;
     const before = all.dots.subarray(top * visitor.width * 4, top * visitor.width * 4 + dots.length);
     assert.ok(dots.length > 0 && !dots.equals(before), 'the letter shows');
     visitor.press(0xffe3, 0xffe9, 0xffff);
-    assert.equal((await visitor.look(true)).dots.length, all.dots.length, 'it starts anew');
+    assert.equal((await visitor.requestUpdate(true)).dots.length, all.dots.length, 'it starts anew');
   });
 
   it('refuses a wrong password of the screen', async () => {

@@ -19,7 +19,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { only, openModel } from '../unit/ui/support.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
@@ -147,7 +147,7 @@ describe('capacity, task and guest pages in a browser', function () {
         await shown.show(page.build(builtAtMs), builtAtMs);
         assert.match(await shown.page.locator('main').innerText(), expected);
         assert.equal(await shown.page.evaluate('window.hacked'), undefined);
-        await assertLooksGood(shown, name, theme);
+        await assertLayoutAndAccessibility(shown, name, theme);
         assert.deepEqual(shown.faults, []);
         page.dispose();
       });

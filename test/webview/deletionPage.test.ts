@@ -5,7 +5,7 @@ import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
@@ -84,6 +84,6 @@ describe('page of a deletion request in a browser', function () {
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
       await post();
-      await assertLooksGood(shown, 'deletion', theme);
+      await assertLayoutAndAccessibility(shown, 'deletion', theme);
     });
 });

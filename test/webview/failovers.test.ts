@@ -19,7 +19,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<b>pve3</b>';
@@ -123,7 +123,7 @@ describe('countdowns on the HA status page', function () {
 
   it('fit on a narrow page and have no accessibility violations', async () => {
     await showAt(42);
-    for (const theme of Object.keys(themes) as ThemeName[]) await assertLooksGood(shown, 'countdowns', theme);
+    for (const theme of Object.keys(themes) as ThemeName[]) await assertLayoutAndAccessibility(shown, 'countdowns', theme);
     assert.deepEqual(shown.faults, []);
   });
 });

@@ -17,7 +17,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
@@ -46,12 +46,12 @@ describe('findings on the HA status page in a browser', function () {
   after(() => shown.close());
 
   /** Shows the page for these records and returns the text of its findings section. */
-  async function show(records: Partial<FleetRecords>, isLookedThrough = true): Promise<string> {
+  async function show(records: Partial<FleetRecords>, isChecked = true): Promise<string> {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
     const connection = new FakeConnection(records);
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-    const watch = isLookedThrough ? new FindingsWatch(model, clock, () => 1_800_000) : null;
+    const watch = isChecked ? new FindingsWatch(model, clock, () => 1_800_000) : null;
     await clock.advance(2_500);
     await shown.post(new ShownHaStatus(model, 'cluster:c0.prod').send(clock.now()));
     watch?.dispose();
@@ -107,6 +107,6 @@ describe('findings on the HA status page in a browser', function () {
     it(`are accessible in ${theme} at every width`, async () => {
       await shown.page.setViewportSize({ width: 1280, height: 800 });
       await show(broken);
-      await assertLooksGood(shown, 'findings', theme);
+      await assertLayoutAndAccessibility(shown, 'findings', theme);
     });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
 import { differenceOfAllKinds, openBench, type PageBench } from '../unit/ui/netbox/pageBench.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
@@ -44,6 +44,6 @@ describe('NetBox differences page in a browser', function () {
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
       await shown.show(bench.page.build(bench.nowMs), bench.nowMs);
-      await assertLooksGood(shown, 'netbox', theme);
+      await assertLayoutAndAccessibility(shown, 'netbox', theme);
     });
 });

@@ -30,7 +30,7 @@ import {
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1"><b>bold</b>';
@@ -403,7 +403,7 @@ describe('HA status page', function () {
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`is accessible in ${theme} at every width`, () => assertLooksGood(shown, 'haStatus', theme));
+    it(`is accessible in ${theme} at every width`, () => assertLayoutAndAccessibility(shown, 'haStatus', theme));
 });
 
 describe('guest page', function () {
@@ -471,7 +471,7 @@ describe('guest page', function () {
           cpuRatio: index === 5 ? null : index / 30,
         })),
       );
-      await assertLooksGood(shown, 'guest', theme);
+      await assertLayoutAndAccessibility(shown, 'guest', theme);
       await shown.page.setViewportSize({ width: 1280, height: 800 });
     });
 
@@ -516,7 +516,7 @@ describe('guest page', function () {
       commonMessages.nodes(),
       placementViewMessages.unknowns(),
     ]);
-    for (const theme of Object.keys(themes) as ThemeName[]) await assertLooksGood(shown, 'placement', theme);
+    for (const theme of Object.keys(themes) as ThemeName[]) await assertLayoutAndAccessibility(shown, 'placement', theme);
     await shown.page.setViewportSize({ width: 1280, height: 800 });
     await button.click();
     assert.deepEqual((await shown.sent()).at(-1), input('placement', 'fold'));

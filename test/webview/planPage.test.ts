@@ -8,7 +8,7 @@ import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { inOrder, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/ui/changes/support.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1"><b>bold</b>';
@@ -164,7 +164,7 @@ describe('plan page', function () {
       opened.port.planReply = mixed();
       await opened.session.makePlan();
       await post();
-      await assertLooksGood(shown, 'plan', theme);
+      await assertLayoutAndAccessibility(shown, 'plan', theme);
     });
 
   for (const theme of Object.keys(themes) as ThemeName[])
@@ -175,6 +175,6 @@ describe('plan page', function () {
       opened.port.handlers?.onRun(buildRun(['succeeded', 'failed', 'delete-pending-approval'], over));
       await post();
       assert.match(await text('#run'), partialResult);
-      await assertLooksGood(shown, 'run', theme);
+      await assertLayoutAndAccessibility(shown, 'run', theme);
     });
 });

@@ -5,7 +5,7 @@ import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
 import { TextPicture } from '../../src/simulator/consoles/textPicture.ts';
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const password = 'Pa55word';
@@ -112,6 +112,6 @@ describe('VM screen page', () => {
     it(`is accessible in ${theme} at every width`, async () => {
       await show(password);
       await statusIs('');
-      await assertLooksGood(harness, 'screen', theme);
+      await assertLayoutAndAccessibility(harness, 'screen', theme);
     });
 });

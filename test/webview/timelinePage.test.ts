@@ -16,7 +16,7 @@ import { inOrder } from '../support/expectedTexts.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { only, openModel } from '../unit/ui/support.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
@@ -238,6 +238,6 @@ describe('timeline page in a browser', function () {
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
       await post();
-      await assertLooksGood(shown, 'timeline', theme);
+      await assertLayoutAndAccessibility(shown, 'timeline', theme);
     });
 });

@@ -11,7 +11,7 @@ import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
-import { assertLooksGood } from './support/looks.ts';
+import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const gpuRuleReason = predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' });
@@ -149,12 +149,12 @@ describe('what-if page in a browser', function () {
     await postMaintenance('pve1');
     assert.equal(await shown.page.getByRole('radio', { name: 'pve3' }).isChecked(), false);
     for (const theme of Object.keys(themes) as ThemeName[])
-      await assertLooksGood(shown, 'maintenance', theme);
+      await assertLayoutAndAccessibility(shown, 'maintenance', theme);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
       await post(['pve3']);
-      await assertLooksGood(shown, 'whatIf', theme);
+      await assertLayoutAndAccessibility(shown, 'whatIf', theme);
     });
 });

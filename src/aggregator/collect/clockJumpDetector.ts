@@ -14,7 +14,7 @@ export class ClockJumpDetector {
   }
 
   /** Returns how many milliseconds the clock was set back since the last check, or 0. */
-  look(): number {
+  check(): number {
     const before = this.#aheadMs;
     this.#aheadMs = this.#ahead();
     const backMs = before - this.#aheadMs;

@@ -48,11 +48,11 @@ export class ClusterAddress<Reader extends PveReader> {
   /** The number of consecutive failed probes. */
   #failures = 0;
   /** When a failing address may be probed again, on the monotonic clock. */
-  #nextLookMs = 0;
+  #nextProbeMs = 0;
   #answered = false;
   /** The number of requests in flight. */
   #underWay = 0;
-  #look: Promise<void> | null = null;
+  #pendingProbe: Promise<void> | null = null;
   #foreign: HttpFailure | null = null;
   /** A path that fails here but works at another address. This address counts as failing until the path works again. */
   #lacks: string | null = null;
@@ -95,7 +95,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Whether the address may be probed. A failing address is skipped during its backoff. */
   get isDue(): boolean {
-    return this.#error === null || this.#nextLookMs <= this.#clock.monotonicMs();
+    return this.#error === null || this.#nextProbeMs <= this.#clock.monotonicMs();
   }
 
   /** Sends a GET request for any path except the cluster status. */
@@ -160,11 +160,11 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Checks the health of the address and its view of quorum. Never rejects. Concurrent callers share one probe. */
-  look(): Promise<void> {
-    this.#look ??= this.#lookOnce().finally(() => {
-      this.#look = null;
+  probe(): Promise<void> {
+    this.#pendingProbe ??= this.#probeOnce().finally(() => {
+      this.#pendingProbe = null;
     });
-    return this.#look;
+    return this.#pendingProbe;
   }
 
   /** Records a quorum state that was read from this address during a round. */
@@ -211,7 +211,7 @@ export class ClusterAddress<Reader extends PveReader> {
     return (await this.#twins?.isTwin(this.#authority)) === true ? collectMessages.differentCa() : null;
   }
 
-  async #lookOnce(): Promise<void> {
+  async #probeOnce(): Promise<void> {
     try {
       const rows = (await this.getStatus()).list.parsed.rows;
       const lacks = this.#lacks;
@@ -238,7 +238,7 @@ export class ClusterAddress<Reader extends PveReader> {
     if (this.#lacks !== null) return;
     this.#error = null;
     this.#failures = 0;
-    this.#nextLookMs = 0;
+    this.#nextProbeMs = 0;
   }
 
   #noteFailure(error: unknown): void {
@@ -248,9 +248,9 @@ export class ClusterAddress<Reader extends PveReader> {
     this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
     // Requests that fail together count as one failure.
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs < this.#nextLookMs) return;
+    if (nowMs < this.#nextProbeMs) return;
     this.#failures += 1;
-    this.#nextLookMs = nowMs + pauseAfter(this.#failures);
+    this.#nextProbeMs = nowMs + pauseAfter(this.#failures);
   }
 
   #viewOf(node: string | null, quorate: boolean | null, error: FleetError | null): QuorumView {

@@ -272,7 +272,7 @@ export class ClusterCollector {
       await reads.head;
       if (endpoints.count > 1 && endpoints.source === source) {
         const { quorate, node } = reportedQuorum(reads.answers);
-        await withLimit(endpoints.lookAround(quorate, node), this.#clock, probeTimeoutMs);
+        await withLimit(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
       }
       if (isLastAttempt || endpoints.source === source) return reads;
     }
@@ -308,7 +308,7 @@ export class ClusterCollector {
 
   /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
   #compensateClockJump(): void {
-    const backMs = this.#clockJumps.look();
+    const backMs = this.#clockJumps.check();
     if (backMs === 0) return;
     const shift = moveBy(-backMs);
     this.#parts = { ...this.#parts, sections: moveSections(this.#parts.sections, shift) };
@@ -375,7 +375,7 @@ export class ClusterCollector {
       },
       this.#records,
     );
-    this.metadata.stops.look(records.guests, this.#clock.now(), this.#parts.sections.resources.readAtMs);
+    this.metadata.stops.observe(records.guests, this.#clock.now(), this.#parts.sections.resources.readAtMs);
     return records;
   }
 }

@@ -136,15 +136,15 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Probes the other endpoints for their view of quorum. Only healthy endpoints are awaited, so a dead address does
    * not slow the round. If the preferred node has no quorum and another does, that one becomes preferred.
    */
-  async lookAround(preferredQuorate: boolean | null, preferredNode: string | null): Promise<void> {
+  async probeOthers(preferredQuorate: boolean | null, preferredNode: string | null): Promise<void> {
     const preferred = this.#preferred;
     preferred.noteView(preferredQuorate, preferredNode);
     if (preferred.error?.code === 'unauthorized' && preferred.slot.locksOut) return;
     const waitedFor: Promise<void>[] = [];
     for (const address of this.#addresses) {
       if (address === preferred) continue;
-      if (address.error === null) waitedFor.push(address.look());
-      else if (address.isDue) void address.look();
+      if (address.error === null) waitedFor.push(address.probe());
+      else if (address.isDue) void address.probe();
     }
     await Promise.all(waitedFor);
     if (preferredQuorate !== false || this.#preferred !== preferred) return;
@@ -329,13 +329,13 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   ): Promise<Address | null> {
     const others = this.#addresses.filter((address) => address !== failed && (!onlyDue || address.isDue));
     const elected = await new Promise<Address | null>((resolve) => {
-      const looks = others.map(async (address) => {
-        await address.look();
+      const probes = others.map(async (address) => {
+        await address.probe();
         const isAble = address.error === null && (path === null || (await address.answers(path)));
         if (isAble && address.view?.quorate === true) resolve(address);
         return isAble ? address : null;
       });
-      void Promise.all(looks).then((able) => {
+      void Promise.all(probes).then((able) => {
         const lastResort = path === null ? others.find(({ isHalfAlive }) => isHalfAlive) : undefined;
         resolve(able.find((address) => address !== null) ?? lastResort ?? null);
       });

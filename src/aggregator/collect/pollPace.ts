@@ -21,14 +21,14 @@ const longestMs = 60_000;
 export class PollPace {
   readonly #options: PollPaceOptions;
   #intervalMs: number;
-  #lookedAtMs: number;
+  #sampledAtMs: number;
   #busyMs: number;
   #load = 0;
 
   constructor(options: PollPaceOptions) {
     this.#options = options;
     this.#intervalMs = options.intervalMs;
-    this.#lookedAtMs = options.clock.monotonicMs();
+    this.#sampledAtMs = options.clock.monotonicMs();
     this.#busyMs = options.busyMs?.() ?? 0;
   }
 
@@ -45,12 +45,12 @@ export class PollPace {
   note(): void {
     const { clock, intervalMs, busyMs } = this.#options;
     if (busyMs === null) return;
-    const elapsedMs = clock.monotonicMs() - this.#lookedAtMs;
+    const elapsedMs = clock.monotonicMs() - this.#sampledAtMs;
     if (elapsedMs < this.#intervalMs) return;
     const nowBusyMs = busyMs();
     this.#load = (nowBusyMs - this.#busyMs) / elapsedMs;
     const workMs = this.#load * this.#intervalMs;
-    this.#lookedAtMs += elapsedMs;
+    this.#sampledAtMs += elapsedMs;
     this.#busyMs = nowBusyMs;
     const neededMs = Math.ceil(workMs / readingShare / 1_000) * 1_000;
     // Grow by at most half, so that a brief spike does not slow everything down.

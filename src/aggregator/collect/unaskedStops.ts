@@ -52,13 +52,13 @@ export class UnaskedStops {
    *
    * @param readAtMs when Proxmox reported them, or `null` if it never has.
    */
-  look(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
+  observe(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
     const seen = this.#seen;
     if (readAtMs !== this.#readAtMs) this.#readBeforeMs = this.#readAtMs;
     this.#readAtMs = readAtMs;
     this.#seen = guests;
     guests.forEach((guest, index) => {
-      if (guest !== seen[index]) this.#lookAt(guest, nowMs);
+      if (guest !== seen[index]) this.#observeGuest(guest, nowMs);
     });
     if (this.#stops.size === 0 || guests.length === seen.length) return;
     const present = new Set(guests.map(({ vmid }) => vmid));
@@ -100,7 +100,7 @@ export class UnaskedStops {
   }
 
   /** Guests on an unresponsive node keep their last known state. */
-  #lookAt({ vmid, status, node, lock }: Guest, nowMs: number): void {
+  #observeGuest({ vmid, status, node, lock }: Guest, nowMs: number): void {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {
       const known = this.#stops.get(vmid);

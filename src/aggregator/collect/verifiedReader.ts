@@ -115,7 +115,7 @@ export class VerifiedReader {
     const { endpoints } = this.#reader;
     const { source } = endpoints;
     const { quorate, node } = (await this.#readHaView()) ?? (await this.#readStatusView());
-    if (quorate === false && endpoints.source === source) await endpoints.lookAround(quorate, node);
+    if (quorate === false && endpoints.source === source) await endpoints.probeOthers(quorate, node);
   }
 
   /** Returns the quorum view from the HA status if that is being read anyway and is conclusive, otherwise `null`. */

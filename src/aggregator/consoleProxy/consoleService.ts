@@ -39,7 +39,7 @@ export const mostConsolesOfKey = 20;
 const joinWithinMs = 10_000;
 
 /** How often open consoles are checked against the write settings. */
-const lookEveryMs = 5_000;
+const settingsCheckIntervalMs = 5_000;
 
 /** How often and for how long to retry journaling that a console was closed. */
 const journalEveryMs = 10_000;
@@ -64,7 +64,7 @@ export class ConsoleService {
   readonly #options: ConsoleServiceOptions;
   readonly #sessions = new Map<string, Session>();
   readonly #notes = new Set<Promise<void>>();
-  #nextLook: Disposable | null = null;
+  #settingsTimer: Disposable | null = null;
   #isDisposed = false;
 
   constructor(options: ConsoleServiceOptions) {
@@ -90,7 +90,7 @@ export class ConsoleService {
     };
     // Register the session now, so that it counts toward the limits and revoking the key closes it.
     this.#sessions.set(session.id, session);
-    this.#lookLater();
+    this.#scheduleSettingsCheck();
     try {
       const target = await readable(cluster, findTarget(cluster, request));
       const console = await this.#openAnnounced(cluster, target, session);
@@ -140,17 +140,17 @@ export class ConsoleService {
   /** Closes all consoles. Resolves when that has been journaled or journaling has failed. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
-    this.#nextLook?.dispose();
+    this.#settingsTimer?.dispose();
     for (const session of [...this.#sessions.values()])
       this.#end(session, consoleProxyMessages.aggregatorStopped(), consoleCloseCodes.goingAway);
     await Promise.all(this.#notes);
   }
 
   /** Disabling writes also closes open consoles, even if another process changed the setting. */
-  #lookLater(): void {
+  #scheduleSettingsCheck(): void {
     const { intent, clock, logger } = this.#options;
-    if (this.#nextLook !== null || this.#isDisposed || this.#sessions.size === 0) return;
-    this.#nextLook = clock.setTimeout(() => {
+    if (this.#settingsTimer !== null || this.#isDisposed || this.#sessions.size === 0) return;
+    this.#settingsTimer = clock.setTimeout(() => {
       void intent
         .settings()
         .then((settings) => {
@@ -160,10 +160,10 @@ export class ConsoleService {
         })
         .catch((error: unknown) => logger.debug('could not read the write settings', { error }))
         .finally(() => {
-          this.#nextLook = null;
-          this.#lookLater();
+          this.#settingsTimer = null;
+          this.#scheduleSettingsCheck();
         });
-    }, lookEveryMs);
+    }, settingsCheckIntervalMs);
   }
 
   #requireRoom(actor: ConsoleActor): void {

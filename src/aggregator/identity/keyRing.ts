@@ -15,7 +15,7 @@ export interface KeyRingOptions {
 }
 
 /** How often keys are reloaded from the store, and how often their usage is written back. */
-const lookEveryMs = 2_000;
+const refreshIntervalMs = 2_000;
 const noteEveryMs = 60_000;
 
 /**
@@ -38,7 +38,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, () => this.#round().then(() => lookEveryMs));
+    this.#poller = new Poller(options.clock, () => this.#round().then(() => refreshIntervalMs));
     this.#notedAtMs = options.clock.monotonicMs();
   }
 
@@ -58,7 +58,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   /** Loads the keys and starts reloading them periodically. @throws if the store cannot be read. */
   async start(): Promise<void> {
     await this.refresh();
-    this.#poller.start(lookEveryMs);
+    this.#poller.start(refreshIntervalMs);
   }
 
   async verify(presented: string, isFresh: boolean): Promise<KeyIdentity | null> {

@@ -54,7 +54,7 @@ export class ChangeFollower implements Disposable {
   constructor(options: ChangeFollowerOptions) {
     this.#options = options;
     this.#pace = new FollowPace(options.clock);
-    this.#watch = new GuestWatch({ ...options, onLook: (guests) => this.#note({ nodes: [], guests }) });
+    this.#watch = new GuestWatch({ ...options, onPoll: (guests) => this.#note({ nodes: [], guests }) });
   }
 
   /** Starts watching the clusters. */

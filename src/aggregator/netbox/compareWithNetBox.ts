@@ -13,7 +13,7 @@ import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
 import { applyPluginRules } from './pluginRules.ts';
 import {
   knowsGuests,
-  lookUpOthers,
+  readMatchCandidates,
   readClusters,
   readDoomed,
   readFilters,
@@ -145,7 +145,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     matchOptions,
     parsesMetadata,
   });
-  await lookUpOthers(client, wanted, present, matchOptions);
+  await readMatchCandidates(client, wanted, present, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];

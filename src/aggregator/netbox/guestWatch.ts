@@ -26,7 +26,7 @@ export interface GuestWatchOptions {
   readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'paths'>;
   readonly clock: Clock;
   /** Receives a node's guests after each poll. */
-  readonly onLook: (guests: Guest[]) => void;
+  readonly onPoll: (guests: Guest[]) => void;
 }
 
 /** Polls each node for its guests, because the cluster-wide list shows changes up to ten seconds late. */
@@ -36,7 +36,7 @@ export class GuestWatch implements Disposable {
   readonly #seen = new Map<string, { readonly atMs: number; readonly guests: LiveGuests }>();
   /** Nodes with a pending request. A slow node never gets two requests at once. */
   readonly #underWay = new Set<string>();
-  readonly #lookedAtMs = new Map<string, number>();
+  readonly #polledAtMs = new Map<string, number>();
   #timer: Disposable | null = null;
   #disposed = false;
 
@@ -54,14 +54,14 @@ export class GuestWatch implements Disposable {
     });
     if (nodes.length > mostNodes) return;
     const nowMs = clock.monotonicMs();
-    const lookedAtMs = ({ cluster, name }: ClusterNode): number =>
-      this.#lookedAtMs.get(`${cluster}/${name}`) ?? Number.NEGATIVE_INFINITY;
+    const polledAtMs = ({ cluster, name }: ClusterNode): number =>
+      this.#polledAtMs.get(`${cluster}/${name}`) ?? Number.NEGATIVE_INFINITY;
     const due = nodes
       .filter(
-        (node) => nowMs - lookedAtMs(node) >= pauseMs && !this.#underWay.has(`${node.cluster}/${node.name}`),
+        (node) => nowMs - polledAtMs(node) >= pauseMs && !this.#underWay.has(`${node.cluster}/${node.name}`),
       )
-      .sort((a, b) => lookedAtMs(a) - lookedAtMs(b));
-    for (const { cluster, name } of due.slice(0, perTurn)) void this.#look(cluster, name);
+      .sort((a, b) => polledAtMs(a) - polledAtMs(b));
+    for (const { cluster, name } of due.slice(0, perTurn)) void this.#poll(cluster, name);
   }
 
   /** Returns the guest with its node's latest values, unless the cluster's list has caught up since. */
@@ -76,20 +76,20 @@ export class GuestWatch implements Disposable {
     this.#timer?.dispose();
   }
 
-  async #look(cluster: string, node: string): Promise<void> {
-    const { collector, clock, onLook } = this.#options;
+  async #poll(cluster: string, node: string): Promise<void> {
+    const { collector, clock, onPoll } = this.#options;
     const place = `${cluster}/${node}`;
     const paths = collector.paths(cluster);
     if (paths === null) return;
     this.#underWay.add(place);
     const atMs = clock.monotonicMs();
-    this.#lookedAtMs.set(place, atMs);
+    this.#polledAtMs.set(place, atMs);
     const live = await readLiveGuests(node, collector.records(cluster)?.guests ?? [], paths.get);
     this.#underWay.delete(place);
     if (this.#disposed) return;
     if (live === null) this.#seen.delete(place);
     else this.#seen.set(place, { atMs, guests: live });
     const guests = collector.records(cluster)?.guests ?? [];
-    onLook(guests.filter((guest) => guest.node === node).map((guest) => this.latest(guest)));
+    onPoll(guests.filter((guest) => guest.node === node).map((guest) => this.latest(guest)));
   }
 }

@@ -1,19 +1,19 @@
 import { hostOf } from '../../netbox/addressObjects.ts';
 import { shortName } from '../../netbox/hostNames.ts';
 import { type NotedKind, notedKinds } from '../../netbox/identities.ts';
-import { vidsToLookFor } from '../../netbox/interfaceVlans.ts';
+import { vidsToQuery } from '../../netbox/interfaceVlans.ts';
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
 import { addressesByInterface } from '../../netbox/leftovers.ts';
 import { namesOf } from '../../netbox/likelyMatches.ts';
 import {
-  addressesToLookFor,
+  addressesToQuery,
   clusterIds,
   hintedIds,
   linkedIds,
   matchedIds,
   namesNewThings,
   ownersOfUnreadParts,
-  recordsToLookFor,
+  recordKindsToQuery,
   unidentified,
   unnoted,
 } from '../../netbox/lookups.ts';
@@ -106,7 +106,7 @@ class Reading {
   /** Reads the plugin's records that can exist, given the objects read so far. */
   async records(wanted: WantedObjects): Promise<void> {
     await Promise.all(
-      recordsToLookFor(wanted, this.#present).map((kind) =>
+      recordKindsToQuery(wanted, this.#present).map((kind) =>
         kind === 'task' ? this.#tasks(wanted.ofKind('task')) : this.all(kind),
       ),
     );
@@ -115,7 +115,7 @@ class Reading {
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
   async vlans(wanted: WantedObjects, subjects: SubjectMatching): Promise<void> {
     const present = this.#present;
-    await this.any('vlan', 'vid', vidsToLookFor(wanted, present, subjects));
+    await this.any('vlan', 'vid', vidsToQuery(wanted, present, subjects));
     const groups = present
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
@@ -287,7 +287,7 @@ export function tentative(
  * Reads further candidates for matches, such as manually entered objects elsewhere, and the objects that new ones
  * refer to.
  */
-export async function lookUpOthers(
+export async function readMatchCandidates(
   client: NetBoxClient,
   wanted: WantedObjects,
   present: PresentObjects,
@@ -299,7 +299,7 @@ export async function lookUpOthers(
   let subjects = tentative(wanted, present, options);
   const unknown = (kind: NotedKind): WantedObject[] => unidentified(kind, wanted, subjects);
   const hasUnknown = notedKinds.some((kind) => unknown(kind).length > 0);
-  const hosts = addressesToLookFor(wanted, present, subjects).map(({ fields }) =>
+  const hosts = addressesToQuery(wanted, present, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
   const nodeHosts = unknown('device').flatMap(({ identity }) => identity?.hosts ?? []);

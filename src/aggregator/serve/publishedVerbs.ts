@@ -179,11 +179,11 @@ async function dispatched(intent: IntentService, uuid: string): Promise<RunItemR
     item !== undefined && (item.upid !== null || item.ended_at_ms !== null);
   const owned = new DisposableStore();
   const item = new Promise<RunItemRecord>((resolve, reject) => {
-    const look = async (): Promise<void> => {
+    const check = async (): Promise<void> => {
       const now = await read();
       if (isThere(now)) resolve(now);
     };
-    owned.add(watchRun(intent, uuid, () => void look().catch(reject)));
+    owned.add(watchRun(intent, uuid, () => void check().catch(reject)));
     const late = (): void =>
       reject(new IntentRefusal(504, 'proxmox_timeout', apiErrorMessages.dispatchTimedOut({ run: uuid })));
     owned.add(systemClock.setTimeout(late, dispatchMs));

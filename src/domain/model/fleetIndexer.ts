@@ -141,7 +141,7 @@ export class FleetIndexer {
     const node = model.node(id);
     if (clusterId === undefined || node === undefined) return;
     const previousShutdown = this.losses.shutdownOf(id);
-    const hasMembershipChanged = this.losses.look(id, node, this.#clock.now(), () =>
+    const hasMembershipChanged = this.losses.observe(id, node, this.#clock.now(), () =>
       leftOn(model, clusterId, node.name),
     );
     if (this.losses.shutdownOf(id) !== previousShutdown) touched.membersOn(model, id, clusterId);

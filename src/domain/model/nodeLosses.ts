@@ -43,7 +43,7 @@ export class NodeLosses {
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */
-  look(id: string, node: ClusterNode, nowMs: number, remember: () => Omit<Remembered, 'seenMs'>): boolean {
+  observe(id: string, node: ClusterNode, nowMs: number, remember: () => Omit<Remembered, 'seenMs'>): boolean {
     const isLost = isNodeLost(node) === true;
     const isChanged = isLost !== this.#losses.has(id);
     if (isChanged && isLost) this.#losses.set(id, { ...remember(), seenMs: nowMs });

@@ -58,7 +58,7 @@ export function newestReportS(model: JoinedRecords, clusterId: string, { lrm }: 
 }
 
 /** The uptime after which a node that has not reported a storage is considered unable to reach it. */
-const lookedAroundS = 10 * 60;
+const storageGraceS = 10 * 60;
 
 /** Gathers the related records of any other record and evaluates its health. Returns `undefined` if it was removed. */
 export function verdictOn(
@@ -96,7 +96,7 @@ export function verdictOn(
       new Set(storage.nodes.filter((name) => isSo(model.node(model.nodeId(clusterId, name)), name)));
     return evaluateStorage(storage, {
       lostNodes: nodesWhere((node, name) => model.isLost(clusterId, name) || node?.status === 'unknown'),
-      newNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < lookedAroundS),
+      newNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
     });
   }
   if (id.startsWith('rule:')) {

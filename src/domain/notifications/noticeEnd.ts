@@ -3,7 +3,7 @@ import type { Notice } from './noticeKinds.ts';
 
 /** How long the user gets to read a notification. The alarm remains in the tree and the status bar after that. */
 const readingMs = 30_000;
-const lookMs = 1_000;
+const pollMs = 1_000;
 
 /**
  * Resolves when a notification should be dismissed: once it no longer applies, or the user has had time to read it.
@@ -17,7 +17,7 @@ export async function noticeEnd(
 ): Promise<void> {
   let readMs = 0;
   while (holds() && readMs < readingMs) {
-    await delay(clock, lookMs);
-    if (isSomebodyThere()) readMs += lookMs;
+    await delay(clock, pollMs);
+    if (isSomebodyThere()) readMs += pollMs;
   }
 }

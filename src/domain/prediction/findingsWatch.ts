@@ -34,11 +34,11 @@ export class FindingsWatch implements Disposable {
   readonly #disarmedLimitMs: () => number;
   readonly #memories = new Map<string, Memory>();
   readonly #records: SeenRecords;
-  readonly #looked = new Emitter<string>();
+  readonly #checked = new Emitter<string>();
   readonly #subscription: Disposable;
 
   /** Fires with the id of a cluster after each check, regardless of the result. */
-  readonly onDidLook: Event<string> = this.#looked.event;
+  readonly onDidCheck: Event<string> = this.#checked.event;
 
   /** @param disarmedLimitMs read at every check, because it is a setting. */
   constructor(model: FleetModel, clock: Clock, disarmedLimitMs: () => number) {
@@ -47,18 +47,18 @@ export class FindingsWatch implements Disposable {
     this.#disarmedLimitMs = disarmedLimitMs;
     this.#records = new SeenRecords(model, relevantFields);
     this.#subscription = model.onDidChange((change) => this.#take(change));
-    this.lookAtAll();
+    this.checkAll();
   }
 
   /** Checks all clusters again, for example after a setting has changed. */
-  lookAtAll(): void {
+  checkAll(): void {
     for (const { id } of this.#model.clusters()) this.#settle(id, settleMs);
   }
 
   dispose(): void {
     this.#subscription.dispose();
     for (const clusterId of [...this.#memories.keys()]) this.#forget(clusterId);
-    this.#looked.dispose();
+    this.#checked.dispose();
   }
 
   #take(change: ModelChange): void {
@@ -84,14 +84,14 @@ export class FindingsWatch implements Disposable {
     this.#memories.set(clusterId, memory);
     if (memory.due !== null && delayMs > 0) return;
     memory.due?.dispose();
-    const look = (): void => {
+    const check = (): void => {
       memory.due = null;
-      this.#look(clusterId, memory);
+      this.#check(clusterId, memory);
     };
-    memory.due = this.#model.background.after(delayMs, look, delayMs === 0);
+    memory.due = this.#model.background.after(delayMs, check, delayMs === 0);
   }
 
-  #look(clusterId: string, memory: Memory): void {
+  #check(clusterId: string, memory: Memory): void {
     const picture = pictureOf(this.#model, clusterId);
     const entry = this.#model.clusterEntry(clusterId);
     if (picture === null || entry === undefined) {
@@ -114,18 +114,18 @@ export class FindingsWatch implements Disposable {
       disarmedLimitMs: this.#disarmedLimitMs(),
     };
     this.#model.setFindings(clusterId, findFindings(input));
-    this.#lookAgain(clusterId, memory, input);
-    this.#looked.fire(clusterId);
+    this.#scheduleTimedCheck(clusterId, memory, input);
+    this.#checked.fire(clusterId);
   }
 
-  #lookAgain(clusterId: string, memory: Memory, input: FindingsInput): void {
+  #scheduleTimedCheck(clusterId: string, memory: Memory, input: FindingsInput): void {
     memory.again?.dispose();
     memory.again = null;
     const restedMs = input.atRestSinceMs === null ? null : input.atRestSinceMs + restNeededMs;
     const due = [disarmedDueMs(input), restedMs].filter((atMs) => atMs !== null && atMs > input.nowMs);
     const [first] = due.filter((atMs) => atMs !== null).sort((a, b) => a - b);
     if (first === undefined) return;
-    memory.again = this.#model.background.after(first - input.nowMs, () => this.#look(clusterId, memory));
+    memory.again = this.#model.background.after(first - input.nowMs, () => this.#check(clusterId, memory));
   }
 
   #forget(clusterId: string): void {

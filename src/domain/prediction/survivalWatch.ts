@@ -64,16 +64,16 @@ export class SurvivalWatch implements Disposable {
       this.#model.lostNodes(clusterId).length > 0 && this.#model.recoveryPrediction(clusterId) === undefined;
     if (isUrgent) {
       this.#steps.get(clusterId)?.dispose();
-      this.#next(clusterId, 0, () => this.#look(clusterId), true);
+      this.#next(clusterId, 0, () => this.#evaluate(clusterId), true);
     } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
-    else this.#next(clusterId, this.#rests.get(clusterId) ?? settleMs, () => this.#look(clusterId));
+    else this.#next(clusterId, this.#rests.get(clusterId) ?? settleMs, () => this.#evaluate(clusterId));
   }
 
   #next(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
     this.#steps.set(clusterId, this.#model.background.after(delayMs, step, isUrgent));
   }
 
-  #look(clusterId: string): void {
+  #evaluate(clusterId: string): void {
     // The snapshot includes all changes up to now.
     this.#outdated.delete(clusterId);
     const picture = pictureOf(this.#model, clusterId);

@@ -78,7 +78,7 @@ class SearchPick implements Disposable {
 
   #search(): SearchResult {
     const query = [this.#narrowing, this.#pick.value].filter((part) => part !== '').join(' ');
-    this.#addresses.look(query);
+    this.#addresses.setQuery(query);
     const order = this.#order;
     const whyOff = (id: string): OperateRefusal | null =>
       order === undefined ? null : gateOf(this.#model, id)(order);

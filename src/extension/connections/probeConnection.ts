@@ -65,7 +65,7 @@ export async function probeConnection(
     const result = await new Promise<ProbeResult>((resolve) => {
       /** The partial result to return on timeout, if some addresses have not responded. */
       let reached: ProbeResult | null = null;
-      const look = (): void => {
+      const check = (): void => {
         const { state } = connection;
         if (state.kind === 'halted' || state.kind === 'waiting')
           resolve({ state: 'failed', error: state.error });
@@ -96,12 +96,12 @@ export async function probeConnection(
         );
         if (setting.kind !== 'proxmox' || !isAwaited) resolve(reached);
       };
-      owned.add(connection.onDidChangeState(look));
-      owned.add(connection.store.onDidChange(look));
+      owned.add(connection.onDidChangeState(check));
+      owned.add(connection.store.onDidChange(check));
       owned.add(systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), deadlineOf(setting)));
       signal.addEventListener('abort', () => resolve({ state: 'stopped' }), { once: true });
       owned.add(connection.watch());
-      look();
+      check();
     });
     if (!withAddresses || result.state !== 'reached') return result;
     const clusters = result.clusters.map(async (cluster) => ({

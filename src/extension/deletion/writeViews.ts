@@ -89,7 +89,7 @@ export class WriteViews implements Disposable {
     for (const picture of pictures) this.services.model.setRights(picture.connectionId, picture);
     this.deletions.refresh();
     this.activity.refresh();
-    for (const notice of this.#news.look(pictures)) void showNotice(this.services.logger, notice);
+    for (const notice of this.#news.check(pictures)) void showNotice(this.services.logger, notice);
     const value = decisionsWaiting(pictures);
     this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
     const isOffered = pictures.some((picture) => picture.isOffered === true);

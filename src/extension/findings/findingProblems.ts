@@ -52,7 +52,7 @@ export class FindingProblems implements Disposable {
     const { model } = services;
     this.#watch = this.#owned.add(new FindingsWatch(model, systemClock, disarmedLimitMs));
     this.#owned.add(toDisposable(() => this.#collection.dispose()));
-    this.#owned.add(this.#watch.onDidLook((clusterId) => this.#publish(clusterId)));
+    this.#owned.add(this.#watch.onDidCheck((clusterId) => this.#publish(clusterId)));
     this.#owned.add(
       model.onDidChange(({ changed, connections, removed }) => {
         if (connections.size > 0 || removed.size > 0) this.#followConnections();
@@ -62,7 +62,7 @@ export class FindingProblems implements Disposable {
       }),
     );
     const settings = vscode.workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration(disarmedSetting)) this.#watch.lookAtAll();
+      if (event.affectsConfiguration(disarmedSetting)) this.#watch.checkAll();
     });
     this.#owned.add(toDisposable(() => settings.dispose()));
   }

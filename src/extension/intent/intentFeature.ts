@@ -26,19 +26,19 @@ export class IntentFeature implements Disposable {
     const keep = (registration: vscode.Disposable): void => {
       this.#owned.add(toDisposable(() => registration.dispose()));
     };
-    const look = (document: vscode.TextDocument): void => {
+    const loadIfIntentDocument = (document: vscode.TextDocument): void => {
       if (!intentFile.test(document.uri.path)) return;
       void this.load().catch((error: unknown) =>
         services.logger.error('Failed to load the support for intent documents', { error }),
       );
     };
-    keep(vscode.workspace.onDidOpenTextDocument(look));
+    keep(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));
     keep(
       vscode.workspace.registerTextDocumentContentProvider(planScheme, {
         provideTextDocumentContent: async (uri) => (await this.load()).comparedText(uri),
       }),
     );
-    for (const document of vscode.workspace.textDocuments) look(document);
+    for (const document of vscode.workspace.textDocuments) loadIfIntentDocument(document);
   }
 
   dispose(): void {

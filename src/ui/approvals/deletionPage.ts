@@ -70,10 +70,10 @@ class DeletionPage extends BasePage implements ConsolePage {
     this.owned.add(
       poller.onDidChange(() => {
         // A hidden page refreshes when it becomes visible again.
-        if (this.#watch !== null) void this.#look();
+        if (this.#watch !== null) void this.#refresh();
       }),
     );
-    void this.#look();
+    void this.#refresh();
   }
 
   build(nowMs: number): PageContent {
@@ -125,7 +125,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   setVisible(isVisible: boolean): void {
     this.#watch?.dispose();
     this.#watch = isVisible ? this.#poller.watch() : null;
-    if (isVisible) void this.#look();
+    if (isVisible) void this.#refresh();
   }
 
   override dispose(): void {
@@ -134,7 +134,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   }
 
   /** Gets the request from the poller, or from the server if it is too old to be in the poller's list. */
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const { connectionId, requestId } = this.#address;
     const connection = this.#poller.connection(connectionId);
     try {

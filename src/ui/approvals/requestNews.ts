@@ -31,7 +31,7 @@ export class RequestNews {
   }
 
   /** Returns the notifications for everything that has changed since the previous check. */
-  look(pictures: readonly DeskPicture[]): Notice[] {
+  check(pictures: readonly DeskPicture[]): Notice[] {
     const news = pictures.flatMap((picture) => this.#newsOf(picture));
     return this.#settings.isOn('deletion') ? news : [];
   }

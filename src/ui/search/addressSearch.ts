@@ -77,7 +77,7 @@ export class AddressSearch implements Disposable {
   }
 
   /** Starts a new search if the address in the query has changed. */
-  look(query: string): void {
+  setQuery(query: string): void {
     const wanted = addressIn(query);
     if (wanted?.address === this.#wanted?.address && wanted?.cluster === this.#wanted?.cluster) return;
     this.#wanted = wanted;

@@ -14,7 +14,7 @@ export interface Usage {
 }
 
 const mark = 'usage ';
-const lookEveryMs = 5;
+const sampleIntervalMs = 5;
 
 /** The newest usage in what a program wrote; `null` before the first. */
 export function lastUsage(output: string): Usage | null {
@@ -52,10 +52,10 @@ const { BENCH_USAGE: watched } = process.env;
 if (watched === 'standstills')
   setInterval(() => {
     const now = moment();
-    stillMs = Math.max(stillMs, now.atMs - before.atMs - lookEveryMs);
+    stillMs = Math.max(stillMs, now.atMs - before.atMs - sampleIntervalMs);
     stillCpuMs = Math.max(stillCpuMs, now.cpuMs - before.cpuMs);
     before = now;
-  }, lookEveryMs).unref();
+  }, sampleIntervalMs).unref();
 if (watched !== undefined)
   setInterval(() => {
     const { user, system } = process.cpuUsage();

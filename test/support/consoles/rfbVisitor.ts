@@ -32,7 +32,7 @@ export class RfbVisitor {
   }
 
   /** The dots that differ from the last picture, or all of them. */
-  async look(isForChanges: boolean): Promise<{ readonly top: number; readonly dots: Buffer }> {
+  async requestUpdate(isForChanges: boolean): Promise<{ readonly top: number; readonly dots: Buffer }> {
     const request = Buffer.alloc(10);
     request.set([3, isForChanges ? 1 : 0]);
     request.writeUInt16BE(this.width, 6);

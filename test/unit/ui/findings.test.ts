@@ -35,8 +35,8 @@ async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
   // Let the model emit its initial change before the watch starts.
   await bench.clock.advance(300);
   const watch = new FindingsWatch(bench.model, bench.clock, () => limitMs);
-  const looks: string[] = [];
-  watch.onDidLook((id) => looks.push(id));
+  const checks: string[] = [];
+  watch.onDidCheck((id) => checks.push(id));
   await bench.clock.advance(2_500);
   const codes = (id = prod): string[] | undefined => bench.model.findings(id)?.map(({ code }) => code);
   /** Advances the clock while the server keeps polling, so that the data does not become stale. */
@@ -64,25 +64,25 @@ async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
     bench.model.dispose();
     assert.equal(bench.clock.pendingTimers, 0);
   };
-  return { ...bench, watch, looks, codes, pass, end };
+  return { ...bench, watch, looks: checks, codes, pass, end };
 }
 
 describe('watching for findings', () => {
   it('checks a cluster after it settles, and again only after a relevant change', async () => {
-    const { looks, codes, end, ...bench } = await watched(joinFleets(faultless('prod'), faultless('lab')));
+    const { looks: checks, codes, end, ...bench } = await watched(joinFleets(faultless('prod'), faultless('lab')));
     assert.deepEqual(codes(), []);
-    assert.deepEqual([...looks].sort(), ['cluster:demo.lab', prod]);
-    looks.length = 0;
+    assert.deepEqual([...checks].sort(), ['cluster:demo.lab', prod]);
+    checks.length = 0;
     only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9, memoryBytes: 5 })] });
     await bench.clock.advance(3_000);
-    assert.deepEqual(looks, [], 'a change in load triggers no check');
+    assert.deepEqual(checks, [], 'a change in load triggers no check');
     only(bench).change({ rules: [outside] });
     only(bench).change({ guests: [buildGuest(102, { node: 'pve3' })] });
     await bench.clock.advance(3_000);
-    assert.deepEqual(looks, [prod], 'a burst of changes triggers one check');
+    assert.deepEqual(checks, [prod], 'a burst of changes triggers one check');
     only(bench).change({}, ['rule:prod/db-apart']);
     await bench.clock.advance(3_000);
-    assert.equal(looks.length, 2, 'a removal triggers a check');
+    assert.equal(checks.length, 2, 'a removal triggers a check');
     end();
   });
 

@@ -218,17 +218,17 @@ describe('node failure tolerance', () => {
 
 describe('predictions for a cluster that is slow to evaluate', () => {
   /** Counts the calculations while guests change constantly and each step of the work takes a second. */
-  async function looksInTwoMinutes(ties: GuestTies | null): Promise<number> {
+  async function runsInTwoMinutes(ties: GuestTies | null): Promise<number> {
     const clock = new FakeClock(builtAtMs);
     const busy: Clock = {
       now: () => clock.now(),
       monotonicMs: () => clock.monotonicMs(),
       setTimeout: (work, delayMs) => clock.setTimeout(work, delayMs + 1_000),
     };
-    let looks = 0;
+    let runs = 0;
     const model = new (class extends FleetModel {
       override setDrains(...reported: Parameters<FleetModel['setDrains']>): void {
-        looks += 1;
+        runs += 1;
         super.setDrains(...reported);
       }
     })(busy);
@@ -247,12 +247,12 @@ describe('predictions for a cluster that is slow to evaluate', () => {
     }
     watch.dispose();
     model.dispose();
-    return looks;
+    return runs;
   }
 
   it('are refreshed promptly while they are conclusive, and less often otherwise', async () => {
-    assert.ok((await looksInTwoMinutes(buildTies())) >= 12);
-    assert.ok((await looksInTwoMinutes(null)) <= 5);
+    assert.ok((await runsInTwoMinutes(buildTies())) >= 12);
+    assert.ok((await runsInTwoMinutes(null)) <= 5);
   });
 });
 

@@ -11,7 +11,7 @@ const pictures = new URL('../../../test-results/webview/', import.meta.url);
  * Takes screenshots at several widths in a theme, and asserts that there is no horizontal scrolling and no axe
  * violation.
  */
-export async function assertLooksGood(shown: PageHarness, name: string, theme: ThemeName): Promise<void> {
+export async function assertLayoutAndAccessibility(shown: PageHarness, name: string, theme: ThemeName): Promise<void> {
   await shown.setTheme(theme);
   mkdirSync(pictures, { recursive: true });
   for (const width of [1280, 500, 240]) {

@@ -54,7 +54,7 @@ export async function applyItem(
   if (planned.verdict.verdict === 'blocked')
     return end('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
   await options.save(item);
-  const now = await options.patiently(() => lookAgain(planned, options));
+  const now = await options.patiently(() => replan(planned, options));
   if (now instanceof IntentRefusal) return end('failed', now.reason, now.detail);
   if (now.verdict.verdict === 'blocked')
     return end('failed', now.verdict.reason, now.verdict.message ?? applyResultMessages.blocked());
@@ -108,7 +108,7 @@ export async function applyItem(
 }
 
 /** Plans a single change again, with the current settings and key. */
-async function lookAgain(
+async function replan(
   planned: PlannedChange,
   options: ApplyItemOptions,
 ): Promise<PlannedChange | IntentRefusal> {

@@ -16,7 +16,7 @@ import { decidePermission, hasApproval, mayExecute } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { lookBeforeOrder, passesByItself } from './lastLook.ts';
+import { checkBeforeExecution, passesByItself } from './lastLook.ts';
 import { orderTakenBack } from './orderTakenBack.ts';
 import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOver, RequestTask } from './requestTask.ts';
@@ -100,7 +100,7 @@ export class DeletionExecutor {
       );
     }
     await requests.requireInTime(record, approvalRequestMessages.expiredUnexecuted({ id }));
-    await lookBeforeOrder(record, cluster, requests.guests);
+    await checkBeforeExecution(record, cluster, requests.guests);
 
     const orderedMs = clock.now();
     const order = { ...actor, orderedMs, mayWait: false };
@@ -144,7 +144,7 @@ export class DeletionExecutor {
             approvalRequestMessages.otherUserCanExecute(),
           ].join(' '),
         );
-      await lookBeforeOrder(waiting, cluster, requests.guests);
+      await checkBeforeExecution(waiting, cluster, requests.guests);
     } catch (error) {
       if (!(error instanceof IntentRefusal)) throw error;
       return this.#leaveApproved(waiting, error, true);
@@ -304,7 +304,7 @@ export class DeletionExecutor {
       );
     }
     // The final check comes after the claim, when no other process can work on this request.
-    const live = await lookBeforeOrder(claimed, cluster, requests.guests);
+    const live = await checkBeforeExecution(claimed, cluster, requests.guests);
     requireWrites(await this.#options.settings(), cluster);
     const nowMs = clock.now();
     const sent = await this.#options.store.change(claimed, {

@@ -27,7 +27,7 @@ export function passesByItself({ reason }: IntentRefusal): boolean {
  * Reads the guest right before execution. Throws a 409 when it differs from what was approved, or its state blocks
  * the action.
  */
-export async function lookBeforeOrder(
+export async function checkBeforeExecution(
   record: DeletionRecord,
   cluster: IntentCluster,
   guests: LiveGuests,

@@ -71,9 +71,9 @@ export async function readLastBackup(
       .filter(({ content, available, node }) => content.includes('backup') && available && online.has(node))
       .map((one) => [one.shared ? one.storage : `${one.node}/${one.storage}`, one]),
   );
-  const looked = [...places.values()].slice(0, maxPlaces);
+  const searched = [...places.values()].slice(0, maxPlaces);
   const found = await Promise.all(
-    looked.map(async ({ node, storage }) => {
+    searched.map(async ({ node, storage }) => {
       const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=backup&vmid=${vmid}`;
       try {
         const backups = readBackups(await api.get(path));
@@ -85,7 +85,7 @@ export async function readLastBackup(
     }),
   );
   const [newest = null] = found.flatMap((rows) => rows ?? []).sort((a, b) => b.at - a.at);
-  const isWhole = found.every((rows) => rows !== null) && looked.length === places.size;
+  const isWhole = found.every((rows) => rows !== null) && searched.length === places.size;
   return {
     state: newest !== null ? 'found' : isWhole ? 'none_visible' : 'unknown',
     at: newest?.at ?? null,

@@ -20,9 +20,9 @@ const order: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdo
 const atOnce = 4;
 
 /** Retry limits for reading a guest's migration targets: attempts, delay and total time. */
-const looks = 3;
-const lookPauseMs = 1_000;
-const looksWithinMs = 15_000;
+const maxAttempts = 3;
+const retryDelayMs = 1_000;
+const retryWindowMs = 15_000;
 
 /**
  * Plans a target for every running guest on a node: the allowed node with the most free memory, respecting HA
@@ -115,13 +115,13 @@ async function readAll(
   const found = new Map<number, Migration | string>();
   const beganMs = clock.monotonicMs();
   let due = guests;
-  for (let look = 1; ; look += 1) {
+  for (let attempt = 1; ; attempt += 1) {
     await forEachBounded(due, atOnce, async (guest) => {
       found.set(guest.vmid, await readOne(api, { ...guest, node }, probe));
     });
     due = due.filter(({ vmid }) => typeof found.get(vmid) === 'string');
-    if (due.length === 0 || look === looks || clock.monotonicMs() - beganMs > looksWithinMs) return found;
-    await delay(clock, lookPauseMs);
+    if (due.length === 0 || attempt === maxAttempts || clock.monotonicMs() - beganMs > retryWindowMs) return found;
+    await delay(clock, retryDelayMs);
   }
 }
 

@@ -25,13 +25,13 @@ export function streamMigration(
       reply.write(`event: ${event}\ndata: ${JSON.stringify({ task_upid: upid, ...data })}\n\n`);
   };
   send('migrate_dispatched', { vmid });
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const item = (await intent.store.runs.find(uuid))?.items.find((one) => one.upid === upid);
     if (item === undefined || reply.writableEnded) return;
     if (item.ended_at_ms === null) return send('migrate_progress', { progress: item.progress });
     send(item.status === 'succeeded' ? 'migrate_succeeded' : 'migrate_failed', { message: item.message });
     reply.end();
   };
-  const watch = watchRun(intent, uuid, () => void look().catch(() => reply.end()));
+  const watch = watchRun(intent, uuid, () => void poll().catch(() => reply.end()));
   reply.on('close', () => watch.dispose());
 }

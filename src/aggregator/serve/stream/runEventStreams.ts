@@ -13,8 +13,8 @@ export interface RunEventStreamsOptions {
 }
 
 /** Another process may be executing the run, so the store is also polled. */
-const lookEveryMs = 1_000;
-const heartbeatEveryLooks = 10;
+const pollIntervalMs = 1_000;
+const pollsPerHeartbeat = 10;
 
 /** Streams run events to clients. Events are read from the store, so a client can resume after any interruption. */
 export class RunEventStreams implements Disposable {
@@ -60,9 +60,9 @@ class RunStream {
   readonly #options: RunEventStreamsOptions;
   readonly #onEnd: () => void;
   #seq: number;
-  #looks = 0;
-  #isLooking = false;
-  #wantsLook = false;
+  #pollCount = 0;
+  #isPolling = false;
+  #pollAgain = false;
   #isEnded = false;
   #timer: Disposable | null = null;
 
@@ -96,24 +96,24 @@ class RunStream {
 
   wake(): void {
     if (this.#isEnded) return;
-    if (this.#isLooking) {
-      this.#wantsLook = true;
+    if (this.#isPolling) {
+      this.#pollAgain = true;
       return;
     }
-    this.#isLooking = true;
+    this.#isPolling = true;
     this.#timer?.dispose();
-    void this.#look()
+    void this.#poll()
       .catch((error: unknown) => {
         this.#options.logger.error('could not read the events of a run', { run: this.uuid, error });
         this.end();
       })
       .finally(() => {
-        this.#isLooking = false;
+        this.#isPolling = false;
         if (this.#isEnded) return;
-        if (this.#wantsLook) {
-          this.#wantsLook = false;
+        if (this.#pollAgain) {
+          this.#pollAgain = false;
           this.wake();
-        } else this.#timer = this.#options.clock.setTimeout(() => this.wake(), lookEveryMs);
+        } else this.#timer = this.#options.clock.setTimeout(() => this.wake(), pollIntervalMs);
       });
   }
 
@@ -125,10 +125,10 @@ class RunStream {
     this.#onEnd();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const events = await this.#options.intent.store.runs.events(this.uuid, this.#seq);
-    this.#looks += 1;
-    if (events.length === 0 && this.#looks % heartbeatEveryLooks === 0) this.#reply.write(': keepalive\n\n');
+    this.#pollCount += 1;
+    if (events.length === 0 && this.#pollCount % pollsPerHeartbeat === 0) this.#reply.write(': keepalive\n\n');
     for (const event of events) {
       if (this.#isEnded) return;
       this.#seq = event.seq;

@@ -3,7 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 
 /** How often a run is polled while another process is executing it. */
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /**
  * Calls `check` now and whenever a run may have changed. Changes in this process are reported immediately. A run in
@@ -12,21 +12,21 @@ const lookEveryMs = 1_000;
 export function watchRun(
   { onDidChangeRun, runs }: Pick<IntentService, 'onDidChangeRun' | 'runs'>,
   uuid: string,
-  look: () => void,
+  check: () => void,
   clock: Pick<Clock, 'setTimeout'> = systemClock,
 ): Disposable {
   const changes = onDidChangeRun((changed) => {
-    if (changed === uuid) look();
+    if (changed === uuid) check();
   });
   let timer: Disposable | null = null;
-  const lookLater = (): void => {
+  const schedulePoll = (): void => {
     timer = clock.setTimeout(() => {
-      if (!runs.isWorkingOn(uuid)) look();
-      lookLater();
-    }, lookEveryMs);
+      if (!runs.isWorkingOn(uuid)) check();
+      schedulePoll();
+    }, pollIntervalMs);
   };
-  lookLater();
-  look();
+  schedulePoll();
+  check();
   return {
     dispose() {
       changes.dispose();

@@ -103,7 +103,7 @@ function watchEnd(
   const owned = new DisposableStore();
   let hasBegun = false;
   const ended = new Promise<void>((resolve) => {
-    const look = (): void => {
+    const check = (): void => {
       const isOn = views.services.registry.active.has(connectionId);
       const { state, executed_at: orderedS } = views.poller.request(connectionId, requestId) ?? {};
       hasBegun ||= state === 'executing';
@@ -114,8 +114,8 @@ function watchEnd(
       resolve();
     };
     owned.add(views.poller.watch());
-    owned.add(views.poller.onDidChange(look));
-    look();
+    owned.add(views.poller.onDidChange(check));
+    check();
   });
   return { ended, dispose: () => owned.dispose() };
 }

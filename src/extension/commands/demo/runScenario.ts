@@ -26,7 +26,7 @@ const sceneSchema = z.object({
 });
 type Scene = z.infer<typeof sceneSchema>;
 
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** Runs a scripted scenario on a simulated cluster and narrates it in a progress notification. */
 export async function runScenario(services: Services): Promise<void> {
@@ -74,7 +74,7 @@ async function watch(
       for (let scene: Scene['playing'] = first; scene !== null && !scene.isOver; ) {
         const narration = scene.said.at(-1)?.text;
         if (narration !== undefined) report(plainText(narration, 200));
-        await untilNextLook(cancelled);
+        await waitForNextPoll(cancelled);
         if (cancelled.isCancellationRequested) {
           await commandSimulator(services, connectionId, '/scenario/stop', {});
           return;
@@ -86,9 +86,9 @@ async function watch(
   );
 }
 
-function untilNextLook(cancelled: vscode.CancellationToken): Promise<void> {
+function waitForNextPoll(cancelled: vscode.CancellationToken): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(done, lookEveryMs);
+    const timer = setTimeout(done, pollIntervalMs);
     const registration = cancelled.onCancellationRequested(done);
     function done(): void {
       clearTimeout(timer);

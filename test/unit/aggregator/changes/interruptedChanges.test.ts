@@ -196,9 +196,9 @@ describe('an operation interrupted by a crash', () => {
     });
     await clock.advance(31_000);
     void startProcess('second', world).cleanup.round();
-    for (let looks = 0; looks < 8; looks += 1) {
+    for (let polls = 0; polls < 8; polls += 1) {
       await clock.advance(10_000);
-      assert.deepEqual(await store.runs.abandoned(clock.now()), [], `after ${looks * 10} s`);
+      assert.deepEqual(await store.runs.abandoned(clock.now()), [], `after ${polls * 10} s`);
     }
     const item = async () => (await store.runs.find('run-1'))?.items[0];
     assert.deepEqual([(await item())?.status, (await item())?.upid], ['running', start]);

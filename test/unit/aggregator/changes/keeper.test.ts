@@ -92,19 +92,19 @@ describe('the cleanup scheduler', () => {
 describe('the rounds of the cleanup scheduler', () => {
   it('repeat until it is disposed', async () => {
     const harness = new DeletionHarness();
-    let looks = 0;
+    let polls = 0;
     const { expired } = harness.store.deletions;
     harness.store.deletions.expired = (nowMs) => {
-      looks += 1;
+      polls += 1;
       return expired(nowMs);
     };
     const { cleanup } = harness.service;
     cleanup.start();
     await harness.clock.advance(45_000);
-    assert.equal(looks, 4);
+    assert.equal(polls, 4);
     cleanup.dispose();
     await harness.clock.advance(45_000);
-    assert.equal(looks, 4);
+    assert.equal(polls, 4);
     assert.equal(harness.clock.pendingTimers, 0);
   });
 

@@ -17,36 +17,36 @@ function fleet() {
     random: () => 0.5,
     pollIntervalMs: 5_000,
   });
-  const look = async () => {
+  const readFreshness = async () => {
     const fresh = collector.ensureFresh(5_000, 2_000);
     await clock.advance(2_000);
     await fresh;
     return collector.snapshot().clusters[0]?.freshness;
   };
-  return { clock, proxmox, reader, collector, look };
+  return { clock, proxmox, reader, collector, look: readFreshness };
 }
 
 describe('after the system clock is set back by an hour, the collector', () => {
   it('does not treat old data as fresh', async () => {
-    const { clock, proxmox, collector, look } = fleet();
-    await look();
+    const { clock, proxmox, collector, look: readFreshness } = fleet();
+    await readFreshness();
     await clock.advance(60_000);
     clock.set(-hourMs);
     proxmox.calls.length = 0;
-    await look();
+    await readFreshness();
     assert.ok(proxmox.calls.includes('/cluster/status'));
     collector.dispose();
   });
 
   it('retries a failed cluster after the normal backoff', async () => {
-    const { clock, proxmox, collector, look } = fleet();
+    const { clock, proxmox, collector, look: readFreshness } = fleet();
     proxmox.dead = failure('hostNotFound');
-    assert.equal((await look())?.error?.code, 'hostNotFound');
+    assert.equal((await readFreshness())?.error?.code, 'hostNotFound');
     clock.set(-hourMs);
     proxmox.dead = null;
     await clock.advance(60_000);
-    await look();
-    assert.equal((await look())?.error, null);
+    await readFreshness();
+    assert.equal((await readFreshness())?.error, null);
     collector.dispose();
   });
 
@@ -55,11 +55,11 @@ describe('after the system clock is set back by an hour, the collector', () => {
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
     const { endpoints } = readerOver([first, second], clock);
     second.dead = failure('hostNotFound');
-    await endpoints.lookAround(true, 'n1');
+    await endpoints.probeOthers(true, 'n1');
     clock.set(-hourMs);
     second.dead = null;
     await clock.advance(10_000);
-    await endpoints.lookAround(true, 'n1');
+    await endpoints.probeOthers(true, 'n1');
     await clock.advance(0);
     assert.equal(endpoints.describe()[1]?.error, null);
   });
@@ -113,12 +113,12 @@ describe('durations after the system clock is set back by an hour', () => {
 
 describe('after the machine sleeps, the collector', () => {
   it('does not treat old data as fresh', async () => {
-    const { clock, proxmox, collector, look } = fleet();
-    await look();
+    const { clock, proxmox, collector, look: readFreshness } = fleet();
+    await readFreshness();
     // The monotonic clock stops during sleep.
     clock.set(hourMs);
     proxmox.calls.length = 0;
-    await look();
+    await readFreshness();
     assert.ok(proxmox.calls.includes('/cluster/status'));
     collector.dispose();
   });

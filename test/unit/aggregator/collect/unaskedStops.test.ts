@@ -20,8 +20,8 @@ const task = (type: string, vmid: number | null, over: Partial<SeenTask> = {}): 
 function stopped(): UnaskedStops {
   const stops = new UnaskedStops();
   const other = buildGuest(102);
-  stops.look([buildGuest(101), other], stopMs - 10_000, stopMs - 10_000);
-  stops.look([buildGuest(101, { status: 'stopped' }), other], stopMs, stopMs);
+  stops.observe([buildGuest(101), other], stopMs - 10_000, stopMs - 10_000);
+  stops.observe([buildGuest(101, { status: 'stopped' }), other], stopMs, stopMs);
   return stops;
 }
 
@@ -62,7 +62,7 @@ describe('unexpected stops', () => {
     const minuteMs = 60_000;
     const stops = new UnaskedStops();
     const see = (status: string, agoMs: number): void =>
-      stops.look([buildGuest(101, { status })], stopMs - agoMs, stopMs - agoMs);
+      stops.observe([buildGuest(101, { status })], stopMs - agoMs, stopMs - agoMs);
     see('running', 31 * minuteMs);
     see('running', 30 * minuteMs);
     see('unknown', 29 * minuteMs);
@@ -81,7 +81,7 @@ describe('unexpected stops', () => {
     });
     const see = (afterS: number, status: string, lock: string | null = null): number => {
       const nowMs = stopMs + afterS * 1_000;
-      stops.look([buildGuest(101, { status, lock })], nowMs, nowMs);
+      stops.observe([buildGuest(101, { status, lock })], nowMs, nowMs);
       stops.evaluate([job], nowMs);
       return stops.list.length;
     };
@@ -118,8 +118,8 @@ describe('unexpected stops', () => {
     const hourMs = 3_600_000;
     const night = (...tasks: SeenTask[]) => {
       const stops = new UnaskedStops();
-      stops.look([buildGuest(101)], stopMs - 9 * hourMs, stopMs - 9 * hourMs);
-      stops.look([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
+      stops.observe([buildGuest(101)], stopMs - 9 * hourMs, stopMs - 9 * hourMs);
+      stops.observe([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
       stops.evaluate(tasks, stopMs + 20_000);
       return stops.list.map(({ vmid }) => vmid);
     };
@@ -141,22 +141,22 @@ describe('unexpected stops', () => {
   it('include guests that did not return with their node, but not those that were already stopped', () => {
     const stops = new UnaskedStops();
     const off = buildGuest(102, { status: 'stopped' });
-    stops.look([buildGuest(101), off], 0, 0);
-    stops.look([buildGuest(101, { status: 'unknown' }), off], 1, 1);
-    stops.look([buildGuest(101, { status: 'stopped' }), off], stopMs, stopMs);
+    stops.observe([buildGuest(101), off], 0, 0);
+    stops.observe([buildGuest(101, { status: 'unknown' }), off], 1, 1);
+    stops.observe([buildGuest(101, { status: 'stopped' }), off], stopMs, stopMs);
     stops.evaluate([], stopMs + 20_000);
     assert.deepEqual(
       stops.list.map(({ vmid }) => vmid),
       [101],
     );
-    stops.look([buildGuest(101), off], stopMs + 30_000, stopMs + 30_000);
+    stops.observe([buildGuest(101), off], stopMs + 30_000, stopMs + 30_000);
     assert.deepEqual(stops.list, []);
   });
 
   it('are dropped when the guest is deleted', () => {
     const stops = stopped();
     stops.evaluate([], stopMs + 20_000);
-    stops.look([buildGuest(102)], stopMs + 30_000, stopMs + 30_000);
+    stops.observe([buildGuest(102)], stopMs + 30_000, stopMs + 30_000);
     assert.deepEqual(stops.list, []);
   });
 });

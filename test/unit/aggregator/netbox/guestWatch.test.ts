@@ -28,7 +28,7 @@ function watch(nodeCount: number, get: ClusterPaths['get']) {
   const guestWatch = new GuestWatch({
     collector: { readers: [{ key: 'prod' } as never], records: () => records, paths },
     clock,
-    onLook: (guests) => seen.push(...guests),
+    onPoll: (guests) => seen.push(...guests),
   });
   guestWatch.start();
   return { clock, asked: requests, seen, records, guestWatch };

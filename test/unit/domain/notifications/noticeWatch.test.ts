@@ -519,9 +519,9 @@ describe('HA resource notifications', () => {
 
   it('report a resource only after three minutes in recovery', async () => {
     const bench = await openNotices();
-    const looking = (vmid: number) =>
+    const recovering = (vmid: number) =>
       buildResource(vmid, { node: 'pve4', state: 'recovery', stateSinceMs: bench.clock.now() });
-    bench.change({}, { resources: [looking(101), looking(102)] });
+    bench.change({}, { resources: [recovering(101), recovering(102)] });
     await bench.pass(2 * minute);
     bench.change({}, { resources: [buildResource(102, { node: 'pve1' })] });
     await bench.pass(50_000);

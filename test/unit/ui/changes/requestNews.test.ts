@@ -13,8 +13,8 @@ const guest = vmOnCluster('prod', 105, 'db-01');
 describe('notifications for approval requests', () => {
   let isOn: boolean;
   let news: RequestNews;
-  const look = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
-    news.look([pictureWith({ requests, me })]);
+  const check = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
+    news.check([pictureWith({ requests, me })]);
   const asMira = meWith({ actor: 'mira' });
 
   beforeEach(() => {
@@ -23,8 +23,8 @@ describe('notifications for approval requests', () => {
   });
 
   it('announce a new request once, with a button that opens it', () => {
-    assert.deepEqual(look([]), []);
-    const [notice, ...others] = look([requestWith()]);
+    assert.deepEqual(check([]), []);
+    const [notice, ...others] = check([requestWith()]);
     assert.equal(others.length, 0);
     assert.equal(
       notice?.text,
@@ -37,12 +37,12 @@ describe('notifications for approval requests', () => {
     assert.deepEqual(notice.buttons, [
       { label: approvalViewMessages.review(), command: 'proxbox.deletion.open', argument: 'request/api/42' },
     ]);
-    assert.deepEqual(look([requestWith()]), []);
+    assert.deepEqual(check([requestWith()]), []);
   });
 
   it("use the cluster's display name", () => {
     const marked = (requests: readonly DeletionRequest[], me: Me) =>
-      news.look([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
+      news.check([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
     marked([], meWith());
     const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
     assert.match(
@@ -57,8 +57,8 @@ describe('notifications for approval requests', () => {
   });
 
   it('merge requests that arrive together', () => {
-    look([]);
-    const notices = look([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);
+    check([]);
+    const notices = check([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);
     assert.equal(notices.length, 1);
     assert.match(
       notices[0]?.text ?? '',
@@ -67,15 +67,15 @@ describe('notifications for approval requests', () => {
   });
 
   it('are not shown for the first poll or after the identity changes', () => {
-    assert.deepEqual(look([requestWith()]), []);
-    look([], asMira);
-    assert.deepEqual(look([requestWith({ id: 43 })], meWith()), []);
+    assert.deepEqual(check([requestWith()]), []);
+    check([], asMira);
+    assert.deepEqual(check([requestWith({ id: 43 })], meWith()), []);
   });
 
   it('inform the requester of the decision and who made it', () => {
     const decided = (fields: Record<string, unknown>) => {
-      look([ownRequest()], asMira);
-      return look([ownRequest(fields)], asMira).map(({ text }) => text);
+      check([ownRequest()], asMira);
+      return check([ownRequest(fields)], asMira).map(({ text }) => text);
     };
     const by = (actor: string | null, to_state: string) => [{ at: 1, actor, to_state, note: null }];
     assert.deepEqual(
@@ -96,10 +96,10 @@ describe('notifications for approval requests', () => {
   });
 
   it('contain no links from names, and can be turned off', () => {
-    look([]);
-    const [notice] = look([requestWith({ name: '[free](command:x)' })]);
+    check([]);
+    const [notice] = check([requestWith({ name: '[free](command:x)' })]);
     assert.doesNotMatch(notice?.text ?? '', /\]\(/);
     isOn = false;
-    assert.deepEqual(look([requestWith({ id: 43 })]), []);
+    assert.deepEqual(check([requestWith({ id: 43 })]), []);
   });
 });

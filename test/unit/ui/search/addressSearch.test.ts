@@ -37,7 +37,7 @@ describe('searching by address', () => {
       renewals += 1;
     });
     const find = (query: string) => {
-      search.look(query);
+      search.setQuery(query);
       return searchFleet(bench.model, query, builtAtMs, search.found).hits.map(
         ({ label, description }) => `${label} | ${description}`,
       );
@@ -62,7 +62,7 @@ describe('searching by address', () => {
   it('ignores servers that do not support it', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const search = new AddressSearch(bench.model, bench.clock, () => undefined);
-    search.look('10.0.0.5');
+    search.setQuery('10.0.0.5');
     await bench.clock.advance(300);
     assert.deepEqual([search.hint, search.found.size], [null, 0]);
     search.dispose();
