@@ -4,7 +4,7 @@ import type { Line, Word } from '../src/contract/page.ts';
 import { act } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
-import { countdown, markTimer, stopwatch } from './ticking.ts';
+import { countdown, deadlineTimer, stopwatch } from './ticking.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
@@ -20,7 +20,7 @@ function drawWord(word: Word): TemplateResult | string {
   if ('state' in word) return stateBadge(word.state);
   if ('badge' in word) return html`<span class="badge badge-${word.tone}">${word.badge}</span>`;
   if ('sinceMs' in word) return stopwatch(word.sinceMs);
-  if ('marks' in word) return markTimer(word.marks, word.about);
+  if ('marks' in word) return deadlineTimer(word.marks, word.about);
   if ('untilMs' in word) return countdown(word.untilMs);
   if ('ratio' in word)
     return html`<progress max="1" .value=${word.ratio} aria-label=${word.label}></progress>`;

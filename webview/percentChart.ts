@@ -9,7 +9,7 @@ import 'uplot/dist/uPlot.min.css';
 const heightPx = 130;
 
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
-function markText(timeS: number): string {
+function formatAxisTime(timeS: number): string {
   const date = new Date(timeS * 1000);
   return date.getHours() === 0 && date.getMinutes() === 0 ? dayText(timeS * 1000) : clockText(timeS * 1000);
 }
@@ -72,7 +72,7 @@ export class PercentChart extends HTMLElement {
       legend: { show: false },
       scales: { y: { range: [0, 100] } },
       axes: [
-        { ...axis, values: (_plot, times) => times.map(markText) },
+        { ...axis, values: (_plot, times) => times.map(formatAxisTime) },
         { ...axis, size: 56, values: (_plot, values) => values.map((value) => `${value}%`) },
       ],
       series: [

@@ -71,7 +71,7 @@ export function countdown(untilMs: number): TemplateResult {
  * Renders a countdown to the next deadline. If `about` is given, screen readers announce each deadline when it is
  * reached.
  */
-export function markTimer(marks: readonly CountdownMark[], about = ''): TemplateResult {
+export function deadlineTimer(marks: readonly CountdownMark[], about = ''): TemplateResult {
   const next = (): string => {
     const now = hostNow();
     const mark = nextMark(marks, now);

@@ -2,7 +2,7 @@ import { redactText } from './redact.ts';
 import { redactionMessages } from './redactionMessages.ts';
 import { isSecretSetting, replaceValues, secretAtEnd } from './secretWords.ts';
 
-const mark = '[redacted]';
+const placeholder = '[redacted]';
 
 /** Every form of a secret contains one of these, so most comments need no further search. */
 const mayHoldSecret = /[=:|$_-]|bearer|basic/i;
@@ -28,9 +28,9 @@ const secretForms = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-
  */
 export function redactSettings(value: string): string {
   return replaceValues(
-    redactText(value).replace(secretObject, `$1${mark}`),
+    redactText(value).replace(secretObject, `$1${placeholder}`),
     ({ name }) => (isSecretSetting(name) ? settingValue : null),
-    mark,
+    placeholder,
   );
 }
 
@@ -38,10 +38,10 @@ export function redactSettings(value: string): string {
 export function redactFreeText(text: string): string {
   if (!mayHoldSecret.test(text)) return text;
   return redactSettings(text)
-    .replace(secretForms, mark)
-    .replace(restOfValue, mark)
+    .replace(secretForms, placeholder)
+    .replace(restOfValue, placeholder)
     .replace(tableRow, (row, head: string, name: string) =>
-      secretAtEnd(name) === null ? row : `${head} ${mark} |`,
+      secretAtEnd(name) === null ? row : `${head} ${placeholder} |`,
     );
 }
 
@@ -70,7 +70,7 @@ export function restoreRedacted(sent: string, stored: string | null | undefined)
 /** The rejection for a text for which {@link restoreRedacted} returned `null`. */
 export const redactedTextRefusal = {
   code: 'text_redacted',
-  message: redactionMessages.placeholderOverwritesSecret({ placeholder: mark }),
+  message: redactionMessages.placeholderOverwritesSecret({ placeholder }),
 } as const;
 
 function isRedacted(text: string): boolean {

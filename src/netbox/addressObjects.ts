@@ -1,6 +1,6 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { NetBoxSettings } from './settings.ts';
-import { markTag } from './sharedObjects.ts';
+import { syncTag } from './sharedObjects.ts';
 import { fact, owned, type Ref, overwritable, type WantedObjects } from './wanted.ts';
 
 /** An IP address that a node or guest reports on one of its interfaces. */
@@ -46,7 +46,7 @@ export function addAddress(
     parent: owner.ref,
     label: wanted.label,
     ...(wanted.vrfName === undefined ? {} : { vrfName: wanted.vrfName }),
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: overwrite?.ip_tags === true ? 'always' : 'once',
     fields: {
       address: owned(address.toLowerCase()),

@@ -3,7 +3,7 @@ import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress, configuredVrf } from './addressObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
-import { markTag, type SharedObjects } from './sharedObjects.ts';
+import { syncTag, type SharedObjects } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
 import { addVlan, type VlanPlace } from './vlanObjects.ts';
@@ -48,7 +48,7 @@ export function addCluster(
     key: `cluster:${cluster.key}`,
     cluster: cluster.key,
     label: cluster.name,
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: overwrite.cluster_tags ? 'always' : 'once',
     memory: {
       id: cluster.key,
@@ -137,7 +137,7 @@ function addNode(
     cluster: node.cluster,
     parent: place.ref.ref,
     label,
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: overwrite.device_tags ? 'always' : 'once',
     memory: { id, name: node.name, ...(place.label === null ? {} : { label }) },
     identity: { macs: [], hosts: node.ip === null ? [] : [node.ip] },
@@ -185,7 +185,7 @@ function addInterface(
     cluster: node.cluster,
     parent: device,
     label: `${node.name} ${card.name}`,
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: settings.overwrite.node_interface_tags ? 'always' : 'once',
     fields: {
       device: fact({ ref: device }),

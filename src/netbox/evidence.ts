@@ -4,7 +4,7 @@ import { MultiMap } from './multiMap.ts';
 import {
   type Assignee,
   assigneeOf,
-  isMarked,
+  hasSyncTag,
   macsOf,
   type PresentObject,
   type PresentObjects,
@@ -31,7 +31,7 @@ export class Evidence {
       for (const part of present.all(kind)) {
         const owner = assigneeOf(part);
         if (owner === null) continue;
-        if (isMarked(part)) this.#syncedOwners.add(`${owner.kind}:${owner.name.toLowerCase()}`, owner);
+        if (hasSyncTag(part)) this.#syncedOwners.add(`${owner.kind}:${owner.name.toLowerCase()}`, owner);
         if (owner.kind !== 'vm') continue;
         for (const mac of kind === 'macAddress' ? [textOf(part, 'mac_address')] : macsOf(part)) {
           this.#byMac.add(mac, owner);
@@ -74,7 +74,7 @@ export class Evidence {
   /** Whether an object without source info was created by a sync, rather than by a user who added the `proxbox` tag. */
   wasCreatedBySync(object: PresentObject): boolean {
     return (
-      isMarked(object) &&
+      hasSyncTag(object) &&
       (/^(?:Synced from Proxmox|Proxmox (?:node|cluster|standalone))\b/i.test(
         textOf(object, 'description'),
       ) ||

@@ -7,7 +7,7 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { descriptionWithoutNotes, notesOf } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
-import { markTag, type SharedObjects, vmidField } from './sharedObjects.ts';
+import { syncTag, type SharedObjects, vmidField } from './sharedObjects.ts';
 import type { GuestDisk, GuestNic, GuestParts, Unread } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
 import {
@@ -59,7 +59,7 @@ export function addGuest(
     cluster: guest.cluster,
     parent: place.ref.ref,
     label: name,
-    tags: [markTag, ...new Set(proxmoxTags.map((tag) => shared.tag(tag).ref))],
+    tags: [syncTag, ...new Set(proxmoxTags.map((tag) => shared.tag(tag).ref))],
     tagUpkeep: overwrite.vm_tags ? 'always' : 'once',
     memory: { id, name: givenName ?? '' },
     identity:
@@ -151,7 +151,7 @@ function addParts(
 ): Record<string, WantedField> {
   const { overwrite } = settings;
   const { guest, name, key, parts } = whole;
-  const common = { cluster: guest.cluster, parent: key, tags: [markTag] };
+  const common = { cluster: guest.cluster, parent: key, tags: [syncTag] };
   if (parts.disks === null)
     objects.problem(guest.cluster, name, netboxFindingMessages.disksUnparsable.message());
   for (const disk of parts.disks ?? [])
@@ -223,7 +223,7 @@ function addNic(
           cluster: guest.cluster,
           parent: ref.ref,
           label: `${nic.mac} on ${name} ${nic.name}`,
-          tags: [markTag],
+          tags: [syncTag],
           tagUpkeep: 'once',
           fields: {
             mac_address: fact(nic.mac),
@@ -238,7 +238,7 @@ function addNic(
     parent: key,
     label: `${name} ${nic.name}`,
     identity: identityOf([nic]),
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: overwritesTags ? 'always' : 'once',
     fields: {
       virtual_machine: fact({ ref: key }),

@@ -2,7 +2,7 @@ import { haveSameGuests } from '../contract/model/clusterMarks.ts';
 import { MultiMap } from './multiMap.ts';
 import {
   fieldOf,
-  isMarked,
+  hasSyncTag,
   isRecord,
   memoryOf,
   type PresentObject,
@@ -52,7 +52,7 @@ export class Identities {
         if (id !== undefined) this.#noted.add(`${kind}:${id}`, object);
         const name =
           id === undefined
-            ? (others.get(`${kind}:${object.id}`) ?? (isMarked(object) ? vmidOn(object) : undefined))
+            ? (others.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? vmidOn(object) : undefined))
             : ownName(id);
         if (name === undefined) continue;
         this.#names.set(`${kind}:${object.id}`, name);

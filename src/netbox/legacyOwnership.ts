@@ -4,7 +4,7 @@ import {
   assigneeOf,
   customValuesOf,
   fieldOf,
-  isMarked,
+  hasSyncTag,
   isRecord,
   memoryOf,
   type PresentObject,
@@ -21,7 +21,7 @@ import { fingerprintOf } from './valueFingerprint.ts';
  */
 export function inferredOwnership(object: PresentObject, dnsNames: ReadonlySet<unknown>): Ownership {
   const memory = memoryOf(object);
-  const isSynced = memory !== null || isMarked(object);
+  const isSynced = memory !== null || hasSyncTag(object);
   const origin = memory?.adopted === true ? 'adopted' : isSynced ? 'created' : 'linked';
   const values = { ...(origin === 'created' ? writtenValues(object, dnsNames) : {}), ...vlanValues(object) };
   const { tags } = legacyNote(object);

@@ -16,7 +16,7 @@ import {
   tagsOf,
   textOf,
 } from './present.ts';
-import { customFieldNames, orphanTag, markTag, memoryField, ownershipField } from './sharedObjects.ts';
+import { customFieldNames, orphanTag, syncTag, memoryField, ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
 import {
@@ -195,7 +195,7 @@ export class ObjectDiff {
       else if (needsFingerprint(before.origin, name, field)) fields[name] = fingerprintOf(value);
     }
     const slugs = tags
-      .filter((key) => key !== markTag)
+      .filter((key) => key !== syncTag)
       .map(nameOfKey)
       .sort();
     const uuid = object.identity === null ? before.uuid : object.identity.uuid;

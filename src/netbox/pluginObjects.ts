@@ -5,7 +5,7 @@ import type { ClusterInPlan } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
 import { guestTraits, type NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { markTag } from './sharedObjects.ts';
+import { syncTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
 import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
@@ -258,7 +258,7 @@ export class PluginRecords {
       label,
       whole,
       ...(kind === 'pluginStorage'
-        ? { tags: [markTag], tagUpkeep: this.#overwrite.storage_tags ? 'always' : 'once' }
+        ? { tags: [syncTag], tagUpkeep: this.#overwrite.storage_tags ? 'always' : 'once' }
         : {}),
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>

@@ -1,5 +1,5 @@
 import type { NetBoxKind } from './kinds.ts';
-import { markSlug, memoryField } from './sharedObjects.ts';
+import { syncTagSlug, memoryField } from './sharedObjects.ts';
 import type { Memory } from './wanted.ts';
 
 /** An object as NetBox's REST API returns it. */
@@ -105,8 +105,8 @@ export function tagsOf(object: PresentObject): readonly number[] {
 }
 
 /** Whether an object has the `proxbox` tag, which the sync adds to the objects that it creates or adopts. */
-export function isMarked({ row }: PresentObject): boolean {
-  return Array.isArray(row.tags) && row.tags.some((tag) => isRecord(tag) && tag.slug === markSlug);
+export function hasSyncTag({ row }: PresentObject): boolean {
+  return Array.isArray(row.tags) && row.tags.some((tag) => isRecord(tag) && tag.slug === syncTagSlug);
 }
 
 /** Returns the {@link Memory} stored on an object, or `null` if it is missing or invalid. */

@@ -1,6 +1,6 @@
 import type { Change, NetBoxPlan } from './plan.ts';
 import { isRecord } from './present.ts';
-import { discoveryTags, markTag } from './sharedObjects.ts';
+import { discoveryTags, syncTag } from './sharedObjects.ts';
 import { isRef } from './wanted.ts';
 
 /**
@@ -32,7 +32,7 @@ export function keepNeeded(changes: readonly Change[], isWanted: (change: Change
     const isNeeded =
       change.action === 'create' ? needed.has(change.key) : change.kind === 'tag' && hasCluster;
     if (!isWanted(change) && !isNeeded) return false;
-    if (change.key === markTag) for (const key of discoveryTags) needed.add(key);
+    if (change.key === syncTag) for (const key of discoveryTags) needed.add(key);
     hasCluster ||= change.kind === 'cluster';
     for (const { field, after } of change.fields) {
       if (field === 'custom_fields' && isRecord(after))

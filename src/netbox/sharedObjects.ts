@@ -3,8 +3,8 @@ import { slugOf } from './slug.ts';
 import { atFirst, type Ref, type WantedObjects } from './wanted.ts';
 
 /** The tag on every object that the sync creates. List requests filter by it. */
-export const markTag = 'tag:proxbox';
-export const markSlug = 'proxbox';
+export const syncTag = 'tag:proxbox';
+export const syncTagSlug = 'proxbox';
 
 /** The tag on orphaned VMs. */
 export const orphanTag = 'tag:proxbox-soft-deleted';
@@ -12,13 +12,13 @@ export const orphanSlug = 'proxbox-soft-deleted';
 
 const discoverySlug = 'proxbox-discovered-';
 
-/** Keys of the tags that proxbox-api provides. They are created along with {@link markTag} but never assigned. */
+/** Keys of the tags that proxbox-api provides. They are created along with {@link syncTag} but never assigned. */
 export const discoveryTags = ['qemu', 'lxc', 'cluster', 'node'].map((kind) => `tag:${discoverySlug}${kind}`);
 
 /** Whether a tag name or slug belongs to the sync rather than to a guest or a user. */
 export function isOwnTag(tag: string): boolean {
   const slug = tag.toLowerCase();
-  return slug === markSlug || slug === orphanSlug || slug.startsWith(discoverySlug);
+  return slug === syncTagSlug || slug === orphanSlug || slug.startsWith(discoverySlug);
 }
 
 export const orphanTagFields = {
@@ -65,12 +65,12 @@ export class SharedObjects {
     }
     objects.add({
       kind: 'tag',
-      key: markTag,
+      key: syncTag,
       label: 'Proxbox',
       isSupport: true,
       fields: {
         name: atFirst('Proxbox'),
-        slug: atFirst(markSlug),
+        slug: atFirst(syncTagSlug),
         color: atFirst('ff5722'),
         description: atFirst('Kept up to date from Proxmox by Proxbox'),
       },
@@ -141,7 +141,7 @@ export class SharedObjects {
       key: 'deviceType:proxmox-generic-device',
       label: 'Proxmox Generic Device',
       isSupport: true,
-      tags: [markTag],
+      tags: [syncTag],
       tagUpkeep: 'once',
       fields: {
         manufacturer: atFirst(manufacturer),
@@ -214,7 +214,7 @@ export class SharedObjects {
       key: `${kind}:${slug}`,
       label: name,
       isSupport: true,
-      tags: [markTag],
+      tags: [syncTag],
       tagUpkeep: 'once',
       fields: {
         name: atFirst(name),

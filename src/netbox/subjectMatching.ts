@@ -24,7 +24,7 @@ import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, hasSyncTag, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
@@ -199,7 +199,7 @@ export class SubjectMatching {
       !this.#resemblance(wanted, object).name
     )
       return held;
-    return found(object, memoryOf(object) === null && !isMarked(object));
+    return found(object, memoryOf(object) === null && !hasSyncTag(object));
   }
 
   /** Matches guests that were previously synced under another cluster or VMID. */

@@ -1,4 +1,4 @@
-import { markTag } from './sharedObjects.ts';
+import { syncTag } from './sharedObjects.ts';
 import { atFirst, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
 /** The properties of a cluster that its VLANs depend on. */
@@ -24,7 +24,7 @@ export function addVlan(
     parent: place.ref.ref,
     label: `VLAN ${vid}`,
     isSupport: true,
-    tags: [markTag],
+    tags: [syncTag],
     tagUpkeep: 'once',
     fields: {
       vid: atFirst(vid),

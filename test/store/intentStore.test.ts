@@ -306,7 +306,7 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
       await deletions.create(request({ vmid: 200 + index, state: 'rejected', tagged }), firstStep);
     await deletions.create(request({ vmid: 203, state: 'failed', tagged: 1 }), firstStep);
     await deletions.create(request({ vmid: 300, state: 'pending', tagged: 1 }), firstStep);
-    assert.deepEqual((await deletions.marked()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
+    assert.deepEqual((await deletions.listTagged()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
   });
 
   it('list expired and abandoned requests', async () => {

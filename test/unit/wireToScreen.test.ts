@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findDuplicates, markedCluster } from '../../src/aggregator/model/duplicates.ts';
+import { findDuplicates, fingerprintCluster } from '../../src/aggregator/model/duplicates.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -323,7 +323,7 @@ describe('two sites made from one image', () => {
     const [north, south] = await Promise.all([one, other]);
     assert.ok(north.nodes.every(({ sslFingerprint }) => sslFingerprint !== null));
     const marked = [north, south].flatMap((records, index) => {
-      const cluster = markedCluster(records);
+      const cluster = fingerprintCluster(records);
       return cluster === null ? [] : [{ ...cluster, key: `c${index}`, urls: [`u${index}`] }];
     });
     const { model } = openModel({ north, south });

@@ -129,7 +129,7 @@ export class DataTable {
       this.#passed.delete(row.id);
       this.#rows.set(row.id, row);
     }
-    this.#mark(changed);
+    this.#highlight(changed);
     if (patch.isQuiet === true) for (const id of patch.removed) this.#passed.add(id);
     else this.#letGo(patch.removed.filter((id) => this.#rows.has(id)));
     this.#dropPassed();
@@ -187,13 +187,13 @@ export class DataTable {
       if (item.kind === 'group')
         return groupRow(columns.length, item, this.#isOpen(item), place, this.#rowActs.turn);
       const { id } = item.row;
-      const marks = {
+      const flags = {
         gone: this.#deleted.has(id),
         changed: this.#changed.has(id),
         active: id === this.#active,
         isWide: this.#isWide,
       };
-      return tableRow(columns, item, { ...place, ...marks }, this.#rowActs);
+      return tableRow(columns, item, { ...place, ...flags }, this.#rowActs);
     })}`;
   }
 
@@ -266,7 +266,7 @@ export class DataTable {
   }
 
   /** Briefly highlights changed rows. */
-  #mark(ids: readonly string[]): void {
+  #highlight(ids: readonly string[]): void {
     if (ids.length === 0) return;
     for (const id of ids) this.#changed.add(id);
     setTimeout(() => {

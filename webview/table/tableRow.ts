@@ -3,7 +3,7 @@ import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
 import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
-import { age, markTimer, withAge } from '../ticking.ts';
+import { age, deadlineTimer, withAge } from '../ticking.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 import { type GroupItem, itemId, type RowItem } from './tableItems.ts';
 
@@ -15,7 +15,7 @@ export interface LinePlace {
   readonly tabIndex: number;
 }
 
-export interface RowMarks {
+export interface RowFlags {
   /** The record was just deleted. */
   readonly deleted: boolean;
   /** The row's text has just changed. */
@@ -55,7 +55,7 @@ function arrow(isOpen: boolean): TemplateResult {
 export function tableRow(
   columns: TableModel['columns'],
   { row, depth, isUnfolded }: RowItem,
-  place: LinePlace & RowMarks,
+  place: LinePlace & RowFlags,
   acts: RowActs,
 ): TemplateResult {
   const { deleted } = place;
@@ -137,7 +137,7 @@ function saysSomething(cell: Cell | undefined): boolean {
 /** @param about the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
 function drawWords(cell: Cell | undefined, about = ''): TemplateResult {
   return html`${cell === undefined ? nothing : drawText(cell)}${
-    cell?.marks === undefined ? nothing : html` · ${markTimer(cell.marks, about)}`
+    cell?.marks === undefined ? nothing : html` · ${deadlineTimer(cell.marks, about)}`
   }`;
 }
 

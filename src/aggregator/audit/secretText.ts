@@ -19,12 +19,12 @@ const value = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y
 /** Parts of a PEM delimiter, plain or URL-encoded. */
 const dashes = '(?:-|%2D){5}';
 const blank = '(?:[ +]|%20)';
-const keyMark = (position: string): string =>
+const keyDelimiter = (position: string): string =>
   `${dashes}${position}${blank}(?:[A-Z0-9]+${blank})*PRIVATE${blank}KEY${dashes}`;
 
 const secretForms: readonly RegExp[] = [
   // A truncated key block is masked to the end of the text.
-  new RegExp(String.raw`${keyMark('BEGIN')}[\s\S]*?(?:${keyMark('END')}|$)`, 'gi'),
+  new RegExp(String.raw`${keyDelimiter('BEGIN')}[\s\S]*?(?:${keyDelimiter('END')}|$)`, 'gi'),
   /\bpbx_[a-z0-9]{12}_[\w-]{10,}/g,
   /(?<![^\s@!=,;"'])[^\s@!=,;"']+@[^\s@!=,;"']+![^\s@!=,;"']+=[0-9a-f-]{16,}/gi,
   /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}/g,

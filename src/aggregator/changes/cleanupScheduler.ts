@@ -61,9 +61,9 @@ export class CleanupScheduler implements Disposable {
     );
     await this.#each(
       'tags of closed requests',
-      () => store.deletions.marked(),
+      () => store.deletions.listTagged(),
       ({ id }) => `mark ${id}`,
-      (record) => requests.marks.retry(record),
+      (record) => requests.pendingTags.retry(record),
     );
     await this.#each(
       'abandoned deletions',

@@ -16,7 +16,7 @@ import type { ClusterPaths } from '../clusterPaths.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
-import { comparisonKey, findDuplicates, markedCluster } from '../model/duplicates.ts';
+import { comparisonKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
 import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
 import { ClusterCollector } from './clusterCollector.ts';
@@ -114,7 +114,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   /** Marks duplicate clusters and publishes the changes. The caller publishes the given cluster itself. */
   const noteDuplicates = (read: Member | null): void => {
     const duplicates = findDuplicates(
-      members.flatMap(({ collector }) => markedCluster(collector.records) ?? []),
+      members.flatMap(({ collector }) => fingerprintCluster(collector.records) ?? []),
     );
     for (const member of members) {
       const { collector } = member;

@@ -1,24 +1,24 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import {
-  type ClusterMarks,
+  type ClusterFingerprint,
   haveSameGuests,
   looksLikeOne,
-  marksOf,
+  clusterFingerprint,
 } from '../../contract/model/clusterMarks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 
 /** Detects configured clusters that are the same Proxmox cluster. */
 
 /** A configured cluster with its identifying data. */
-export interface MarkedCluster {
+export interface FingerprintedCluster {
   readonly key: string;
   /** Its addresses, except those that lead to another cluster. */
   readonly urls: readonly string[];
-  readonly marks: ClusterMarks;
+  readonly fingerprint: ClusterFingerprint;
 }
 
 /** Returns the identifying data of a cluster, or `null` if its records may belong to another cluster. */
-export function markedCluster(records: FleetRecords): MarkedCluster | null {
+export function fingerprintCluster(records: FleetRecords): FingerprintedCluster | null {
   const [cluster] = records.clusters;
   if (cluster === undefined || isMisrouted(cluster)) return null;
   return {
@@ -26,7 +26,7 @@ export function markedCluster(records: FleetRecords): MarkedCluster | null {
     urls: cluster.endpoints
       .filter(({ error }) => error?.code !== 'unexpectedShape')
       .map(({ url }) => url.toLowerCase()),
-    marks: marksOf(cluster, records.nodes, records.guests),
+    fingerprint: clusterFingerprint(cluster, records.nodes, records.guests),
   };
 }
 
@@ -49,8 +49,8 @@ function isMisrouted({ freshness }: Cluster): boolean {
  * Maps the key of each duplicate to the key of the original, which is the first in the configuration. Only clusters
  * that share an address, a CA or a certificate are compared.
  */
-export function findDuplicates(clusters: readonly MarkedCluster[]): ReadonlyMap<string, string> {
-  const byEvidence = new Map<string, MarkedCluster[]>();
+export function findDuplicates(clusters: readonly FingerprintedCluster[]): ReadonlyMap<string, string> {
+  const byEvidence = new Map<string, FingerprintedCluster[]>();
   const duplicates = new Map<string, string>();
   for (const cluster of clusters) {
     const evidence = evidenceOf(cluster);
@@ -63,7 +63,7 @@ export function findDuplicates(clusters: readonly MarkedCluster[]): ReadonlyMap<
   return duplicates;
 }
 
-function evidenceOf({ urls, marks: { authority, nodes } }: MarkedCluster): string[] {
+function evidenceOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCluster): string[] {
   return [
     ...urls,
     ...(authority === null ? [] : [`authority ${authority}`]),
@@ -71,8 +71,8 @@ function evidenceOf({ urls, marks: { authority, nodes } }: MarkedCluster): strin
   ];
 }
 
-function isSame(one: MarkedCluster, other: MarkedCluster): boolean {
+function isSame(one: FingerprintedCluster, other: FingerprintedCluster): boolean {
   return one.urls.some((url) => other.urls.includes(url))
-    ? haveSameGuests(one.marks.guests, other.marks.guests)
-    : looksLikeOne(one.marks, other.marks);
+    ? haveSameGuests(one.fingerprint.guests, other.fingerprint.guests)
+    : looksLikeOne(one.fingerprint, other.fingerprint);
 }

@@ -22,7 +22,7 @@ import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { fieldOf, memoryOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
-import { markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
+import { syncTagSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
@@ -173,13 +173,13 @@ export async function readFilters(
 ): Promise<void> {
   const read = new Reading(client, present);
   await Promise.all([
-    isMarkKnown(present) ? null : read.all('tag'),
+    isSyncTagKnown(present) ? null : read.all('tag'),
     forSingleGuests ? read.all('customField') : null,
   ]);
 }
 
-function isMarkKnown(present: PresentObjects): boolean {
-  return present.all('tag').some((tag) => textOf(tag, 'slug') === markSlug);
+function isSyncTagKnown(present: PresentObjects): boolean {
+  return present.all('tag').some((tag) => textOf(tag, 'slug') === syncTagSlug);
 }
 
 /**
@@ -198,7 +198,7 @@ export async function readMembers(
   if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, present).length > 0)
     await readRecords(client, present, 'pluginCluster');
   const clusters = clusterIds(wanted, present);
-  const marked = isMarkKnown(present) ? [markSlug] : [];
+  const marked = isSyncTagKnown(present) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
     read.any('vmInterface', 'cluster_id', clusters),
@@ -213,11 +213,11 @@ export async function readMembers(
 
 /** Reads the synced VMs that description metadata has placed in clusters that are not synced from Proxmox. */
 export async function readRelocatedVms(client: NetBoxClient, present: PresentObjects): Promise<void> {
-  if (!isMarkKnown(present)) return;
+  if (!isSyncTagKnown(present)) return;
   const read = new Reading(client, present);
   const ids = present.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
   await Promise.all(
-    queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', markSlug], ...chunk])),
+    queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', syncTagSlug], ...chunk])),
   );
 }
 

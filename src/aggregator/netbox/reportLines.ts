@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxChange, NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 
-const marks = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
+const actionSymbols = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
 
 /** Formats a sync report for the command line. */
 export function reportLines(report: NetBoxReport): string[] {
@@ -90,5 +90,5 @@ function changeLine(change: NetBoxChange): string {
     change.action === 'update'
       ? `: ${change.fields.map(({ field, before, after }) => `${field} ${before === null ? '' : `${before} → `}${after}`).join('; ')}`
       : '';
-  return `${marks[change.action]} ${change.kind} ${change.object}${fields} (${change.reason})`;
+  return `${actionSymbols[change.action]} ${change.kind} ${change.object}${fields} (${change.reason})`;
 }

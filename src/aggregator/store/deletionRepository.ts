@@ -154,7 +154,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       records(select().where('state', 'in', ['pending', 'approved']).where('expires_at_ms', '<=', nowMs)),
 
     /** Returns the rejected and failed requests whose guest may still have the pending-deletion tag. */
-    marked: (): Promise<DeletionRecord[]> =>
+    listTagged: (): Promise<DeletionRecord[]> =>
       records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
     /** Returns the approved requests whose execution was requested, but not sent before an aggregator stopped. */

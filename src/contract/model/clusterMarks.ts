@@ -3,7 +3,7 @@ import type { Guest } from './guest.ts';
 import type { ClusterNode } from './node.ts';
 
 /** The data that identifies a Proxmox cluster, independent of its name and addresses. */
-export interface ClusterMarks {
+export interface ClusterFingerprint {
   /** Fingerprint of the cluster CA, or `null` if not reported. */
   readonly authority: string | null;
   /** Certificate fingerprints by node name. A value is `null` if not reported. */
@@ -12,11 +12,11 @@ export interface ClusterMarks {
 }
 
 /** Extracts the identifying data from a cluster's records. */
-export function marksOf(
+export function clusterFingerprint(
   cluster: Pick<Cluster, 'authority'>,
   nodes: readonly Pick<ClusterNode, 'name' | 'sslFingerprint'>[],
-  guests: ClusterMarks['guests'],
-): ClusterMarks {
+  guests: ClusterFingerprint['guests'],
+): ClusterFingerprint {
   return {
     authority: cluster.authority,
     nodes: new Map(nodes.map(({ name, sslFingerprint }) => [name, sslFingerprint])),
@@ -28,7 +28,7 @@ export function marksOf(
  * Returns whether two fingerprints appear to belong to the same cluster. Sites cloned from one image share names,
  * private addresses and sometimes certificates, so their guests are compared too. If in doubt, returns false.
  */
-export function looksLikeOne(one: ClusterMarks, other: ClusterMarks): boolean {
+export function looksLikeOne(one: ClusterFingerprint, other: ClusterFingerprint): boolean {
   const shared = [...one.nodes].filter(([name]) => other.nodes.has(name));
   if (shared.length === 0) return false;
   const authorities = one.authority !== null && other.authority !== null;
@@ -45,10 +45,10 @@ export function looksLikeOne(one: ClusterMarks, other: ClusterMarks): boolean {
 }
 
 /** Returns whether most guests match. An empty list matches any other. */
-export function haveSameGuests(one: ClusterMarks['guests'], other: ClusterMarks['guests']): boolean {
+export function haveSameGuests(one: ClusterFingerprint['guests'], other: ClusterFingerprint['guests']): boolean {
   const [fewer, more] = one.length <= other.length ? [one, other] : [other, one];
   if (fewer.length === 0) return true;
-  const areMost = (isSame: (guest: ClusterMarks['guests'][number], index: number) => boolean): boolean =>
+  const areMost = (isSame: (guest: ClusterFingerprint['guests'][number], index: number) => boolean): boolean =>
     fewer.filter(isSame).length * 2 > fewer.length;
   // Fast path: consecutive polls list guests in the same order.
   if (areMost(({ vmid, name }, index) => more[index]?.vmid === vmid && more[index]?.name === name))

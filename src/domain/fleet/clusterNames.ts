@@ -9,11 +9,11 @@ import type { ClusterEntry, FleetModel } from './fleetModel.ts';
  */
 export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): string {
   const name = nameText(entry.record.name);
-  const marks = [
+  const qualifiers = [
     ...placeOf(model, entry),
     ...(isDemoAmongReal(model, entry) ? [labelMessages.demoCluster()] : []),
   ];
-  return marks.length === 0 ? name : `${name} (${marks.join(', ')})`;
+  return qualifiers.length === 0 ? name : `${name} (${qualifiers.join(', ')})`;
 }
 
 /** Returns the display name for a server's cluster key, or the key itself if the cluster is unknown. */

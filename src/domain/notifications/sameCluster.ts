@@ -1,4 +1,4 @@
-import { looksLikeOne, marksOf } from '../../contract/model/clusterMarks.ts';
+import { looksLikeOne, clusterFingerprint } from '../../contract/model/clusterMarks.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /**
@@ -7,16 +7,16 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
  */
 export function isSameCluster(model: FleetModel, oneId: string, otherId: string): boolean {
   if (oneId === otherId) return true;
-  const marks = [oneId, otherId].flatMap((id) => {
+  const fingerprints = [oneId, otherId].flatMap((id) => {
     const cluster = model.cluster(id);
     if (cluster === undefined) return [];
     const { node, guest } = model.index(id).ids;
-    return marksOf(
+    return clusterFingerprint(
       cluster,
       [...node].flatMap((each) => model.node(each) ?? []),
       [...guest].flatMap((each) => model.guest(each) ?? []),
     );
   });
-  const [one, other] = marks;
+  const [one, other] = fingerprints;
   return one !== undefined && other !== undefined && looksLikeOne(one, other);
 }

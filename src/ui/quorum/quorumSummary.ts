@@ -14,7 +14,7 @@ import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type CommandLink, editorCommandLink, iconFreeText, markdownText } from '../text/markdown.ts';
+import { type CommandLink, editorCommandLink, iconFreeText, escapeMarkdown } from '../text/markdown.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
 /** The content of the status bar item. */
@@ -244,12 +244,12 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, tooltipAlarms).map((alarm) => {
-    const news = markdownText(placedNews(model, alarm, newsText(alarm, nowMs)), 200);
+    const news = escapeMarkdown(placedNews(model, alarm, newsText(alarm, nowMs)), 200);
     const by =
       alarm.acknowledged === null
         ? ''
-        : ` *${statusBarMessages.acknowledgedBy({ user: markdownText(alarm.acknowledged.by, 60) })}*`;
-    return `- **${news}**${by}: ${markdownText(alarm.meaning, 400)}`;
+        : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
+    return `- **${news}**${by}: ${escapeMarkdown(alarm.meaning, 400)}`;
   });
   const more = alarms.length - tooltipAlarms;
   return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];
@@ -263,9 +263,9 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
   const record = context.cluster.quorum;
   const isStandalone = record.state === 'standalone';
   const cells = [
-    unbroken(markdownText(clusterDisplayName(model, entry), 60)),
+    unbroken(escapeMarkdown(clusterDisplayName(model, entry), 60)),
     // Without a word joiner, the line can break after an icon even at a non-breaking space.
-    `$(${quorum.icon})\u2060${unbroken(` ${markdownText(quorum.shortLabel)}`)}`,
+    `$(${quorum.icon})\u2060${unbroken(` ${escapeMarkdown(quorum.shortLabel)}`)}`,
     isStandalone ? '–' : votesText(record),
     isStandalone
       ? '–'
@@ -274,8 +274,8 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
         : String(record.margin).replace('-', '\\-'),
     isStandalone
       ? '–'
-      : markdownText(model.survival(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
-    markdownText(stateText(context.fencing, nowMs)),
+      : escapeMarkdown(model.survival(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
+    escapeMarkdown(stateText(context.fencing, nowMs)),
     seenBy(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),
   ];
@@ -284,7 +284,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
 
 /** Formats the votes so that the cell does not wrap within "3 of 3". */
 function votesText(quorum: Quorum): string {
-  const votes = unbroken(markdownText(voteFigures({ ...quorum, neededVotes: null })));
+  const votes = unbroken(escapeMarkdown(voteFigures({ ...quorum, neededVotes: null })));
   return quorum.votes === null || quorum.neededVotes === null
     ? votes
     : quorumStateMessages.figuresWithNeeded({ votes, needed: quorum.neededVotes });
@@ -297,6 +297,6 @@ function unbroken(text: string): string {
 
 function seenBy({ answeringNode, state }: Quorum): string {
   if (answeringNode === null) return commonMessages.notReported();
-  const node = unbroken(markdownText(answeringNode, 60));
+  const node = unbroken(escapeMarkdown(answeringNode, 60));
   return state === 'notQuorate' ? statusBarMessages.minorityNode({ node }) : node;
 }

@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
  * Escapes untrusted text for Markdown tooltips. It escapes every character that could start Markdown, a table, an
  * automatic link, HTML or a theme icon (`$(name)`), so that a guest's name is always displayed literally.
  */
-export function markdownText(text: string, maxLength = 300): string {
+export function escapeMarkdown(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replace(
     /[&<>$\\`*_{}[\]()#+\-.!~|:@=]/g,
     (character) => entities[character] ?? `\\${character}`,

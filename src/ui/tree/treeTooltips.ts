@@ -35,7 +35,7 @@ import { drainSentence } from '../prediction/drainWords.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { markdownText } from '../text/markdown.ts';
+import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindWord } from '../text/rowWords.ts';
 import { guestInRow, leadingRecord } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
@@ -79,7 +79,7 @@ export function rowTooltip(
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       sentence(state),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
-      ...offSentences(model, recordId).map((text) => markdownText(text, 400)),
+      ...offSentences(model, recordId).map((text) => escapeMarkdown(text, 400)),
       provenance(model, context, clusterId),
     ]
       .filter((part) => part !== '')
@@ -92,16 +92,16 @@ function netboxLines(model: FleetModel, id: string): FactLine[] {
 }
 
 function heading(label: string, state: string | null): string {
-  return `**${markdownText(label)}**${state === null ? '' : `: ${markdownText(state)}`}`;
+  return `**${escapeMarkdown(label)}**${state === null ? '' : `: ${escapeMarkdown(state)}`}`;
 }
 
 function sentence(state: StateView): string {
-  const explanation = markdownText(state.explanation, 600);
+  const explanation = escapeMarkdown(state.explanation, 600);
   return state.nextStep === null ? explanation : `${explanation} ${nextStepLine(state.nextStep)}`;
 }
 
 function nextStepLine(step: string): string {
-  return `**${treeTooltipMessages.nextStep()}:** ${markdownText(step)}`;
+  return `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(step)}`;
 }
 
 function facts(lines: readonly FactLine[]): string {
@@ -109,7 +109,7 @@ function facts(lines: readonly FactLine[]): string {
     .filter(([, value]) => value !== undefined)
     .map(
       ([label, value]) =>
-        `- ${label}: ${value === null ? commonMessages.notReported() : markdownText(String(value), 200)}`,
+        `- ${label}: ${value === null ? commonMessages.notReported() : escapeMarkdown(String(value), 200)}`,
     )
     .join('\n');
 }
@@ -122,7 +122,7 @@ function provenance(model: FleetModel, context: ClusterContext, clusterId: strin
     connection === undefined ? null : treeTooltipMessages.viaConnection({ connection: connection.name }),
     freshness.tone === 'unknown' ? freshness.explanation : null,
   );
-  return `*${markdownText(text, 400)}*`;
+  return `*${escapeMarkdown(text, 400)}*`;
 }
 
 function lastUpdateText(readAtMs: number | null, node: string | null): string {
@@ -329,9 +329,9 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
   const lines = [heading(connection.name, connectionStateView(state, nowMs).label)];
   if (state.kind === 'waiting' || state.kind === 'halted') {
     const text = explainFleetError(state.error, { connectionName: connection.name, nowMs });
-    lines.push(markdownText(capitalized(joinSentences(text.what, text.why)), 600), nextStepLine(text.next));
+    lines.push(escapeMarkdown(capitalized(joinSentences(text.what, text.why)), 600), nextStepLine(text.next));
   } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());
-  else lines.push(markdownText(connectionStateView(state, nowMs).explanation));
+  else lines.push(escapeMarkdown(connectionStateView(state, nowMs).explanation));
   if (connection.tls !== null) lines.push(facts([[haStatusMessages.tls(), tlsState(connection.tls).label]]));
   return lines.join('\n\n');
 }
@@ -347,13 +347,13 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   if (cluster === undefined || name === undefined || name === 'attention') return lines.join('\n\n');
   const section = cluster.sections[categories[name].section];
   if (section.state !== 'read' && section.state !== 'never')
-    lines.push(markdownText(sectionStateView(section, offeredBy[name] ?? '').explanation));
+    lines.push(escapeMarkdown(sectionStateView(section, offeredBy[name] ?? '').explanation));
   if (section.error !== null) {
     const text = explainFleetError(section.error, {
       connectionName: cluster.name,
       clusterName: cluster.name,
     });
-    lines.push(markdownText(joinSentences(text.why, text.next), 600));
+    lines.push(escapeMarkdown(joinSentences(text.why, text.next), 600));
   }
   if (section.droppedRows > 0) lines.push(treeTooltipMessages.droppedRows({ count: section.droppedRows }));
   return lines.join('\n\n');

@@ -24,7 +24,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { materialOf } from './guestSnapshot.ts';
 import { sharedKeyRefusal } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
-import { PendingMarks } from './pendingMarks.ts';
+import { PendingTagManager } from './pendingMarks.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
 import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
 import { byItself, takenBy } from './stepTaker.ts';
@@ -63,12 +63,12 @@ export class DeletionService {
   readonly #options: DeletionServiceOptions;
 
   readonly guests: LiveGuests;
-  readonly marks: PendingMarks;
+  readonly pendingTags: PendingTagManager;
 
   constructor(options: DeletionServiceOptions) {
     this.#options = options;
     this.guests = new LiveGuests(options.store, options.clock);
-    this.marks = new PendingMarks({ ...options, guests: this.guests });
+    this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
   }
 
   /** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
@@ -166,7 +166,7 @@ export class DeletionService {
       // An earlier attempt of the same run created the request, but lost the connection to the store.
       if (open !== null && wish.runUuid !== null && open.run_uuid === wish.runUuid) {
         await journal.complete(entry, { result: 'skipped', outcome: { deletion_request_id: open.id } });
-        return this.marks.put(open, cluster, actor);
+        return this.pendingTags.put(open, cluster, actor);
       }
       await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
       const guest = { vmid: wish.vmid, cluster: cluster.key };
@@ -190,7 +190,7 @@ export class DeletionService {
           error,
         }),
       );
-    return this.marks.put(created, cluster, actor);
+    return this.pendingTags.put(created, cluster, actor);
   }
 
   /** Approves a request without executing it, and tags the guest if the tag is missing. */
@@ -258,7 +258,7 @@ export class DeletionService {
     await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
     if (approved === null) return this.raced(id);
     // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
-    return this.marks.put(approved, cluster, actor);
+    return this.pendingTags.put(approved, cluster, actor);
   }
 
   /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
@@ -290,7 +290,7 @@ export class DeletionService {
       takenBy(actor, entry, reason),
     );
     await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
-    return rejected === null ? this.raced(id) : this.marks.takeOff(rejected);
+    return rejected === null ? this.raced(id) : this.pendingTags.takeOff(rejected);
   }
 
   /**
@@ -347,7 +347,7 @@ export class DeletionService {
       byItself('TTL', entry),
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
-    if (rejected !== null) await this.marks.takeOff(rejected);
+    if (rejected !== null) await this.pendingTags.takeOff(rejected);
   }
 
   /** Returns why an open request rules out an operation, or `null` if none does. */

@@ -14,7 +14,7 @@ import { replacement } from './replacement.ts';
 
 /** Keeps the pending-deletion tag of guests in step with their requests. */
 
-export interface PendingMarksOptions {
+export interface PendingTagManagerOptions {
   readonly store: DeletionStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
@@ -25,7 +25,7 @@ export interface PendingMarksOptions {
 }
 
 /** The actor that the audit log records for a tag change. */
-interface Marker {
+interface TagActor {
   readonly actor: string;
   readonly keyId: string | null;
 }
@@ -34,18 +34,18 @@ interface Marker {
 const retryMs = 5 * 60_000;
 
 /** Sets and removes the tag that shows in Proxmox that a guest has a pending deletion request. */
-export class PendingMarks {
-  readonly #options: PendingMarksOptions;
+export class PendingTagManager {
+  readonly #options: PendingTagManagerOptions;
   /** Monotonic time of the last attempt to remove a tag, by request ID. */
   readonly #triedMs = new Map<number, number>();
 
-  constructor(options: PendingMarksOptions) {
+  constructor(options: PendingTagManagerOptions) {
     this.#options = options;
   }
 
   /** Tags the guest of a new request. If that fails, the request remains valid and records that it is untagged. */
-  put(record: DeletionRecord, cluster: IntentCluster, actor: Marker): Promise<DeletionRecord> {
-    if (!actionOf(record).isMarked || record.tagged === 1) return Promise.resolve(record);
+  put(record: DeletionRecord, cluster: IntentCluster, actor: TagActor): Promise<DeletionRecord> {
+    if (!actionOf(record).tagsGuest || record.tagged === 1) return Promise.resolve(record);
     return this.#set(record, cluster, true, actor);
   }
 
@@ -88,7 +88,7 @@ export class PendingMarks {
     record: DeletionRecord,
     cluster: IntentCluster,
     isOn: boolean,
-    { actor, keyId }: Marker,
+    { actor, keyId }: TagActor,
   ): Promise<DeletionRecord> {
     const { store, clock, journal, logger } = this.#options;
     const entries: string[] = [];

@@ -8,7 +8,7 @@ import { guestSettingMessages } from './guestSettingMessages.ts';
 import { changingOptions, liveDiskWish } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
 import { onceFindings } from './onlyOnce.ts';
-import { tagsIn, withMarkOf } from './tags.ts';
+import { tagsIn, withPendingTagOf } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
 
@@ -52,7 +52,7 @@ export function guestChanges(
   for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
     const wanted = key === 'description' ? restoreRedacted(String(value), live.description) : value;
     if (wanted === null) findings.push({ ...redactedTextRefusal, verdict: 'blocked', field: key });
-    else set(key, key === 'tags' ? withMarkOf(live.tags ?? '', String(wanted)) : wanted);
+    else set(key, key === 'tags' ? withPendingTagOf(live.tags ?? '', String(wanted)) : wanted);
   }
   for (const nic of wantedNics(payload)) {
     const before = live[nic.key];

@@ -69,7 +69,7 @@ describe('the pending-deletion tag', () => {
     harness.cluster.change(105, null);
     await harness.clock.advance(fiveMinutes);
     await round();
-    assert.deepEqual(await harness.store.deletions.marked(), []);
+    assert.deepEqual(await harness.store.deletions.listTagged(), []);
   });
 
   it('stays when a newer request for the guest needs it', async () => {
@@ -80,7 +80,7 @@ describe('the pending-deletion tag', () => {
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
-    assert.deepEqual(await harness.store.deletions.marked(), []);
+    assert.deepEqual(await harness.store.deletions.listTagged(), []);
   });
 
   it('is added at approval if tagging failed at the time of the request', async () => {

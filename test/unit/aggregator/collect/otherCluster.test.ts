@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
-import { markedCluster } from '../../../../src/aggregator/model/duplicates.ts';
+import { fingerprintCluster } from '../../../../src/aggregator/model/duplicates.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, rowsOf } from './harness.ts';
@@ -133,8 +133,8 @@ describe('an address of another cluster', () => {
     const theirs = new CollectedCluster(other());
     const ours = new CollectedCluster(new FakeProxmox(), other());
     await Promise.all([theirs.round(), ours.round()]);
-    assert.deepEqual(markedCluster(theirs.records)?.urls, ['https://h1:8006']);
-    assert.deepEqual(markedCluster(ours.records)?.urls, ['https://h1:8006']);
+    assert.deepEqual(fingerprintCluster(theirs.records)?.urls, ['https://h1:8006']);
+    assert.deepEqual(fingerprintCluster(ours.records)?.urls, ['https://h1:8006']);
   });
 
   it('is never written to', async () => {

@@ -12,7 +12,7 @@ import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { markdownText } from '../../../../src/ui/text/markdown.ts';
+import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
@@ -170,7 +170,7 @@ describe('failover countdowns in the UI', () => {
       [nodeStateMessages.offline(), 'fail'],
     );
     const dueAt = (delayMs: number): string =>
-      markdownText(treeTooltipMessages.aboutTime({ time: clockTextWithSeconds(builtAtMs + delayMs) }));
+      escapeMarkdown(treeTooltipMessages.aboutTime({ time: clockTextWithSeconds(builtAtMs + delayMs) }));
     assertIncludes(
       tree.tooltip(nodeId).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,

@@ -7,7 +7,7 @@ import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMe
 import { rollUpMessages } from '../../../../src/domain/states/rollUpMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { editorCommandLink, markdownText } from '../../../../src/ui/text/markdown.ts';
+import { editorCommandLink, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,
   copyId,
@@ -92,7 +92,7 @@ describe('the copy commands', () => {
 
 describe('Markdown in tooltips', () => {
   it('escapes everything that could become markup', () => {
-    const escaped = markdownText('# *a* _b_ `c` [d](e) <f> | ~g~ $(zap) http://h www.i j@k.l &amp; \\');
+    const escaped = escapeMarkdown('# *a* _b_ `c` [d](e) <f> | ~g~ $(zap) http://h www.i j@k.l &amp; \\');
     const source = escaped.replaceAll(/&(#36|amp|lt|gt);/g, '').replaceAll('\\\\', '');
     assert.doesNotMatch(source, /(?<!\\)[#*_`[\]()|~]|[<>$&]|(?<!\\)[:.@](?=\S)/);
     assert.ok(escaped.includes('&#36;\\(zap\\)'));

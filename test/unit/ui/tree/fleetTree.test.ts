@@ -28,7 +28,7 @@ import { connectionErrorMessages } from '../../../../src/domain/text/connectionE
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { markdownText } from '../../../../src/ui/text/markdown.ts';
+import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
@@ -168,7 +168,7 @@ describe('clusters tree', () => {
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
     assertIncludes(
       bench.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown,
-      markdownText(storageStateMessages.nodesOffline({ count: 1 })),
+      escapeMarkdown(storageStateMessages.nodesOffline({ count: 1 })),
     );
   });
 
@@ -217,7 +217,7 @@ describe('clusters tree', () => {
     ]);
     assertIncludes(
       bench.tree.tooltip('cluster:demo.prod').markdown,
-      markdownText(recoveryMessages.calculating({ count: 1 })),
+      escapeMarkdown(recoveryMessages.calculating({ count: 1 })),
     );
     const link = rows.find(({ id }) => id === 'attention:demo.prod/ha/vm:102');
     assert.deepEqual([link?.badgeLetter, link?.icon], ['E', 'error']);
@@ -561,7 +561,7 @@ describe('clusters tree', () => {
     });
     assertIncludes(
       bench.tree.tooltip('connection:dr-site').markdown,
-      markdownText(connectionErrorMessages.keyRejected()),
+      escapeMarkdown(connectionErrorMessages.keyRejected()),
     );
   });
 
@@ -589,7 +589,7 @@ describe('clusters tree', () => {
     );
     assertIncludes(
       bench.tree.tooltip('connection:dr-site').markdown,
-      `\n${markdownText(connectionErrorMessages.lockedOut())}`,
+      `\n${escapeMarkdown(connectionErrorMessages.lockedOut())}`,
     );
   });
 
@@ -691,11 +691,11 @@ describe('clusters tree', () => {
     const { markdown } = tree.tooltip('ha:demo.prod/vm:105');
     const time = clockTextWithSeconds(builtAtMs);
     for (const part of [
-      markdownText(haResourceStateMessages.errorExplanation()),
-      `**${treeTooltipMessages.nextStep()}:** ${markdownText(haResourceStateMessages.errorNextStep())}`,
+      escapeMarkdown(haResourceStateMessages.errorExplanation()),
+      `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(haResourceStateMessages.errorNextStep())}`,
       `- ${haTableMessages.maxRestart()}: 0\n- ${haTableMessages.maxRelocate()}: ${commonMessages.notReported()}`,
-      markdownText(treeTooltipMessages.updatedAtFromNode({ time, node: 'pve1' })),
-      markdownText(treeTooltipMessages.viaConnection({ connection: 'demo' })),
+      escapeMarkdown(treeTooltipMessages.updatedAtFromNode({ time, node: 'pve1' })),
+      escapeMarkdown(treeTooltipMessages.viaConnection({ connection: 'demo' })),
     ])
       assertIncludes(markdown, part);
   });

@@ -60,7 +60,7 @@ export interface GuardedAction {
   /** The lock that Proxmox leaves on a guest when the action is interrupted. */
   readonly lock: string;
   /** Whether the guest is tagged in Proxmox while the request is open. */
-  readonly isMarked: boolean;
+  readonly tagsGuest: boolean;
   /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
   findTarget(cluster: IntentCluster, wish: ActionWish): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */

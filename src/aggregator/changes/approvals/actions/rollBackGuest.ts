@@ -60,7 +60,7 @@ export const rollBackGuest: GuardedAction = {
   privileges: ['VM.Snapshot', 'VM.Snapshot.Rollback'],
   taskTypes: { qemu: ['qmrollback'], lxc: ['vzrollback'] },
   lock: 'rollback',
-  isMarked: false,
+  tagsGuest: false,
 
   async findTarget({ api }, wish) {
     const found = (await readSnapshots(api, wish)).find(({ name }) => name === wish.snapshot);
