@@ -9,7 +9,7 @@ import { stopwatch, withAge } from './ticking.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 const shownAtLeast = 2;
-const shownAtMost = 5;
+const maxVisibleBanners = 5;
 
 /** Renders the banners at the top of a page. Critical ones are shown first, and a button expands the rest. */
 export function drawBanners(
@@ -19,7 +19,7 @@ export function drawBanners(
 ): TemplateResult | typeof nothing {
   if (banners.length === 0) return nothing;
   const failing = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
-  const atOnce = Math.min(Math.max(failing, shownAtLeast), shownAtMost);
+  const atOnce = Math.min(Math.max(failing, shownAtLeast), maxVisibleBanners);
   const hidden = banners.length - atOnce;
   const hasAlarms = banners.some(({ guests }) => guests !== undefined);
   return html`<section class="banners" aria-label=${hasAlarms ? webviewMessages.alarms() : webviewMessages.messages()}>

@@ -84,7 +84,7 @@ export interface AggregatorOptions {
   /** How much longer proxbox-api routes wait for the other clusters once one has responded. Default: 1,000. */
   readonly stragglerGraceMs?: number;
   /** The maximum time that proxbox-api routes wait for any cluster. Default: 9,000. */
-  readonly waitAtMostMs?: number;
+  readonly maxWaitMs?: number;
   readonly streamLimits?: Partial<StreamLimits>;
 }
 
@@ -181,7 +181,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     clock,
     logger,
     stragglerGraceMs: options.stragglerGraceMs ?? 1_000,
-    waitAtMostMs: options.waitAtMostMs ?? 9_000,
+    maxWaitMs: options.maxWaitMs ?? 9_000,
     pluginClusters: plugin == null ? undefined : () => plugin.endpoints.clustersById(),
   });
   registerMetaRoutes(registrar, storeHealth);

@@ -57,7 +57,7 @@ export function plural(count: number, singular: string, pluralForm = `${singular
 }
 
 /** Lists the first names and counts the rest: "pve1, pve2 and 3 more". */
-export function firstNames(names: readonly string[], most: number): string {
-  const more = names.length - most;
-  return `${names.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+export function firstNames(names: readonly string[], maxNames: number): string {
+  const more = names.length - maxNames;
+  return `${names.slice(0, maxNames).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -71,8 +71,8 @@ export function candidateNodes(
   const nodes = preferred.filter((node) => !separate.has(node) && !failed.includes(node));
   const near = nodes.filter((node) => together.has(node));
   if (near.length === 0) return nodes;
-  const most = Math.max(...near.map((node) => together.get(node) ?? 0));
-  return near.filter((node) => together.get(node) === most).slice(0, 1);
+  const maxCount = Math.max(...near.map((node) => together.get(node) ?? 0));
+  return near.filter((node) => together.get(node) === maxCount).slice(0, 1);
 }
 
 /**

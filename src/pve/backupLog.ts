@@ -16,7 +16,7 @@ const firstWords = 'INFO: starting new backup job: vzdump ';
 
 /** Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
-const mostLines = 200_000;
+const maxLines = 200_000;
 
 /**
  * Reads the log of a `vzdump` task, which is the only record of a job's guests. The log calls containers "VM" too.
@@ -29,7 +29,7 @@ export async function readBackupLog(
   const path = `/nodes/${encodeURIComponent(node)}/tasks/${encodeURIComponent(upid)}/log`;
   const guests = new Map<number, string | null>();
   let choice: BackupChoice | null = null;
-  for (let start = 0; start < mostLines; start += linesPerCall) {
+  for (let start = 0; start < maxLines; start += linesPerCall) {
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
     for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
-import { mostConsolesOfKey } from '../../src/aggregator/consoleProxy/consoleService.ts';
+import { maxConsolesPerKey } from '../../src/aggregator/consoleProxy/consoleService.ts';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { Logger } from '../../src/base/logger.ts';
@@ -287,7 +287,7 @@ describe('consoles of guests and nodes', () => {
 
   it('limits the number of consoles per key', async () => {
     const answers = await Promise.all(
-      Array.from({ length: mostConsolesOfKey + 5 }, () => open({ vmid: container })),
+      Array.from({ length: maxConsolesPerKey + 5 }, () => open({ vmid: container })),
     );
     const refused = answers.filter(({ status }) => status === 503);
     assert.ok(refused.length >= 5, `${refused.length} refused`);

@@ -45,14 +45,14 @@ describe('draining a node with 40 guests', () => {
       return verb === 'shutdown' ? [{ verb, vmid }] : [];
     });
     const order = runOf(service, toDo, { atOnce: 2 });
-    let mostAtOnce = 0;
+    let maxConcurrent = 0;
     const step = service.simulator.world.onDidChange;
     service.simulator.world.onDidChange = () => {
       step?.();
       const busy = [...cluster.tasks.all].filter(
         ({ endtime, type }) => endtime === undefined && /migrate|shutdown/.test(type),
       );
-      mostAtOnce = Math.max(mostAtOnce, busy.length);
+      maxConcurrent = Math.max(maxConcurrent, busy.length);
     };
     assert.equal((await service.request('mira', 'POST', order.route, order.body)).status, 202);
     await service.opened[0]?.runsEnded();
@@ -61,7 +61,7 @@ describe('draining a node with 40 guests', () => {
       ends?.filter(({ outcome }) => outcome !== 'done').map(({ message }) => message),
       [],
     );
-    assert.equal(mostAtOnce, 2);
+    assert.equal(maxConcurrent, 2);
 
     // HA moves the remaining guests once the node is in maintenance.
     await service.admin(`/nodes/${node}/maintenance`, { enabled: true });

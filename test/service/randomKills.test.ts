@@ -32,7 +32,7 @@ const kills = Number(process.env.PROXBOX_RANDOM_KILLS ?? 6);
 const firstSeed = Number(process.env.PROXBOX_RANDOM_KILLS_FROM ?? 1);
 
 /** Maximum number of requests to Proxmox before the kill. */
-const mostRequests = 60;
+const maxRequests = 60;
 
 /** Guests that a drain moves or shuts down, two at a time. */
 const drained = [
@@ -262,8 +262,8 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       if (badEnd !== null && victim !== null) workers.faults.add({ kind: badEnd, vmid: victim, times: 1 });
       // Most mistakes are possible around the write itself.
       const what = random.pick(['requests', 'writes'] as const);
-      const most = what === 'writes' ? 1 : mostRequests;
-      const requests = random.between(1, most * (kind === 0 ? 3 : parts.length));
+      const max = what === 'writes' ? 1 : maxRequests;
+      const requests = random.between(1, max * (kind === 0 ? 3 : parts.length));
       const died = killAfter(requests, what, random.between(0, 20));
       const answer = send(order.person, 'POST', order.route, order.body).then(
         ({ status }) => status,

@@ -156,8 +156,8 @@ export class RandomGuests {
     });
   }
 
-  #list(most: number, make: (index: number) => unknown): unknown[] {
-    return Array.from({ length: 1 + Math.floor(this.#random() * most) }, (_, index) => make(index));
+  #list(max: number, make: (index: number) => unknown): unknown[] {
+    return Array.from({ length: 1 + Math.floor(this.#random() * max) }, (_, index) => make(index));
   }
 
   #nic(kind: 'qemu' | 'lxc'): Fields {

@@ -19,7 +19,7 @@ const linesPerCall = 1_000;
 const maxLines = 2_000;
 const lineLength = 1_000;
 /** Total time limit, for a log that grows faster than it can be read. Each call also has its own timeout. */
-const readAtMostMs = 10_000;
+const readTimeoutMs = 10_000;
 
 /**
  * Reads a task's log from the node that runs it. A log can contain anything, so secrets are redacted by pattern.
@@ -35,10 +35,10 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
     );
   let timer: Disposable | null = null;
   const late = new Promise<never>((_resolve, reject) => {
-    const seconds = readAtMostMs / 1000;
+    const seconds = readTimeoutMs / 1000;
     timer = clock.setTimeout(
       () => reject(refused(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
-      readAtMostMs,
+      readTimeoutMs,
     );
   });
   const path = taskPath(upid);
@@ -87,7 +87,7 @@ async function linesOf(
   path: string,
   clock: Clock,
 ): Promise<{ readonly lines: readonly string[]; readonly isWhole: boolean }> {
-  const untilMs = clock.monotonicMs() + readAtMostMs / 2;
+  const untilMs = clock.monotonicMs() + readTimeoutMs / 2;
   const lines: string[] = [];
   for (let start = 0; ; start += linesPerCall) {
     const rows = await api.get(`${path}/log?start=${start}&limit=${linesPerCall}`);

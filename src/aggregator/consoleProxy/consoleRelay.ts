@@ -4,7 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveConsole } from '../../pve/pveConsole.ts';
 
 /** One side is paused while the other has more than this many bytes buffered. */
-const mostUnsent = 1_048_576;
+const maxBufferedBytes = 1_048_576;
 
 /** The client must respond to a ping within this interval. */
 const heartbeatMs = 30_000;
@@ -53,7 +53,7 @@ export function relay(
 function pass(bytes: Buffer, from: WebSocket, to: WebSocket): void {
   if (to.readyState !== WebSocket.OPEN) return;
   to.send(bytes, { binary: true }, () => {
-    if (from.isPaused && to.bufferedAmount <= mostUnsent / 2) from.resume();
+    if (from.isPaused && to.bufferedAmount <= maxBufferedBytes / 2) from.resume();
   });
-  if (to.bufferedAmount > mostUnsent) from.pause();
+  if (to.bufferedAmount > maxBufferedBytes) from.pause();
 }

@@ -32,8 +32,8 @@ export interface ConsoleServiceOptions {
 export type ConsoleActor = Pick<IntentActor, 'actor' | 'keyId'>;
 
 /** The maximum number of open consoles, in total and per API key. */
-export const mostConsoles = 100;
-export const mostConsolesOfKey = 20;
+export const maxConsoles = 100;
+export const maxConsolesPerKey = 20;
 
 /** How long an open console waits for its client. */
 const joinWithinMs = 10_000;
@@ -168,11 +168,11 @@ export class ConsoleService {
 
   #requireRoom(actor: ConsoleActor): void {
     const own = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
-    if (own < mostConsolesOfKey && this.#sessions.size < mostConsoles) return;
+    if (own < maxConsolesPerKey && this.#sessions.size < maxConsoles) return;
     throw new IntentRefusal(
       503,
       'too_many_consoles',
-      own < mostConsolesOfKey
+      own < maxConsolesPerKey
         ? consoleProxyMessages.tooManyInTotal({ count: this.#sessions.size })
         : consoleProxyMessages.tooManyForKey({ count: own }),
     );

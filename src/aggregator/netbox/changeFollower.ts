@@ -25,7 +25,7 @@ export interface ChangeFollowerOptions {
 }
 
 /** If more guests and nodes change at once, a full sync is run instead. */
-const mostAlone = 50;
+const maxIncrementalChanges = 50;
 
 /**
  * Delay between a change and the full sync that picks up its side effects and anything that Proxmox's lists do not
@@ -111,7 +111,7 @@ export class ChangeFollower implements Disposable {
   #update(): boolean {
     const { config, collector, update } = this.#options;
     const changed = [...new Set([...this.#changed, ...this.#ownChanges])];
-    const isAlone = !this.#isWholeDue && changed.length <= mostAlone;
+    const isAlone = !this.#isWholeDue && changed.length <= maxIncrementalChanges;
     const isRead = collector
       .snapshot()
       .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);

@@ -7,7 +7,7 @@ const gatherMs = 500;
 const restFactor = 3;
 
 /** How much idle time may be postponed. Single changes are synced immediately, and only a steady stream is delayed. */
-const mostOwedMs = 120_000;
+const burstAllowanceMs = 120_000;
 
 /** Throttles triggered syncs, so that a constantly changing fleet does not keep NetBox busy. */
 export class FollowPace {
@@ -27,6 +27,6 @@ export class FollowPace {
 
   /** The delay before a change that is detected now is synced. */
   get waitMs(): number {
-    return Math.max(gatherMs, this.#restedAtMs - mostOwedMs - this.#clock.monotonicMs());
+    return Math.max(gatherMs, this.#restedAtMs - burstAllowanceMs - this.#clock.monotonicMs());
   }
 }

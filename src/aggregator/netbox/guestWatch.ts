@@ -17,7 +17,7 @@ const perTurn = 5;
 const turnMs = 200;
 
 /** Larger fleets are not polled, because the cluster's own list would report a change first. */
-const mostNodes = 200;
+const maxNodes = 200;
 
 /** The maximum time by which the cluster's list lags behind a node. */
 const listDelayMs = 10_000;
@@ -52,7 +52,7 @@ export class GuestWatch implements Disposable {
       const isRead = records?.clusters.every((cluster) => whyNotRead(cluster) === null) === true;
       return isRead ? records.nodes.filter(({ online }) => online === true) : [];
     });
-    if (nodes.length > mostNodes) return;
+    if (nodes.length > maxNodes) return;
     const nowMs = clock.monotonicMs();
     const polledAtMs = ({ cluster, name }: ClusterNode): number =>
       this.#polledAtMs.get(`${cluster}/${name}`) ?? Number.NEGATIVE_INFINITY;

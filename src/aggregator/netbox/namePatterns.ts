@@ -21,9 +21,9 @@ export function compilePythonPattern(pattern: string): RegExp {
   const source = pattern.slice(prefix.length).replace(
     // Other escapes and character classes are matched so that their content is left alone.
     /\\.|\[\^?\]?(?:\\.|[^\\\]])*\]|\(\?P<|\(\?P=(\w+)\)|\(\?#[^)]*\)|\{,(\d+)\}/g,
-    (token, group: string | undefined, most: string | undefined) => {
+    (token, group: string | undefined, max: string | undefined) => {
       if (group !== undefined) return `\\k<${group}>`;
-      if (most !== undefined) return `{0,${most}}`;
+      if (max !== undefined) return `{0,${max}}`;
       if (token.startsWith('(?#')) return '';
       return (
         { '\\A': '^', '\\Z': '$', '\\z': '$', '(?P<': '(?<' }[token] ?? token.replace(/^(\[\^?)\]/, '$1\\]')

@@ -21,7 +21,7 @@ export interface QueryOptions<List extends ClusterList> {
   /** How much longer to wait for the other clusters once one has responded. */
   readonly stragglerGraceMs: number;
   /** The maximum wait for any cluster. It must be below the NetBox plugin's timeout of 10s. */
-  readonly waitAtMostMs: number;
+  readonly maxWaitMs: number;
   /** Always send requests to Proxmox, even if a recent response is cached. */
   readonly isAnew?: boolean;
   /** Ends the wait early. Receives the responses in reader order, with `undefined` for pending ones. */
@@ -65,7 +65,7 @@ export async function queryClusters<List extends ClusterList>(
       if (isOver === true) resolve();
       else if (settled?.hasRead === true) giveGrace();
     };
-    timers.limit = options.clock.setTimeout(resolve, options.waitAtMostMs);
+    timers.limit = options.clock.setTimeout(resolve, options.maxWaitMs);
     for (const question of questions) question.onSettled = () => consider(question);
     // If all clusters are known to be failing, waiting delays no healthy one, so give them a chance to recover.
     if (questions.length > 0 && questions.every((question) => question.isSettled)) {

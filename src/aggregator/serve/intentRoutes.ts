@@ -59,7 +59,7 @@ type ClusterChoice = Parameters<IntentService['chooseCluster']>[0];
 const defaultLimit = 50;
 
 /** The maximum time that a synchronous apply waits. A Proxmox task can take hours. */
-const waitAtMostMs = 120_000;
+const maxApplyWaitMs = 120_000;
 
 /**
  * Registers the routes for plans, runs, operations and approval requests. The services check the permissions for
@@ -127,7 +127,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         if (started.run.state === 'running') reply.code(202);
         return toWireRun(started);
       }
-      await intent.runs.settledWithin(runUuid, waitAtMostMs);
+      await intent.runs.settledWithin(runUuid, maxApplyWaitMs);
       const now = (await intent.store.runs.find(runUuid)) ?? started;
       // A longer run continues in the background, and the client can poll or stream it.
       if (now.run.state === 'running') reply.code(202);

@@ -28,7 +28,7 @@ export interface RegistrarOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly stragglerGraceMs: number;
-  readonly waitAtMostMs: number;
+  readonly maxWaitMs: number;
   /** Returns cluster keys by the endpoint IDs of the NetBox plugin. Omit it if there is no plugin support. */
   readonly pluginClusters?: (() => Promise<ReadonlyMap<number, string>>) | undefined;
 }
@@ -102,7 +102,7 @@ export class RouteRegistrar {
       params: z.output<Params>,
     ) => boolean = () => false,
   ): void {
-    const { clock, stragglerGraceMs, waitAtMostMs } = this.#options;
+    const { clock, stragglerGraceMs, maxWaitMs } = this.#options;
     this.#add(row, async (request) => {
       const params = readParams(row.params, request);
       const given = knownKeysOf(row.query, lastOfRepeated(request.query as Record<string, unknown>));
@@ -111,7 +111,7 @@ export class RouteRegistrar {
       const answers = await queryClusters(selected, lists, {
         clock,
         stragglerGraceMs,
-        waitAtMostMs,
+        maxWaitMs,
         isAnew: /\bno-cache\b/i.test(request.headers['cache-control'] ?? ''),
         isEnough: (soFar) => isEnough(soFar, params),
       });

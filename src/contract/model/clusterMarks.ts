@@ -48,11 +48,11 @@ export function looksLikeOne(one: ClusterFingerprint, other: ClusterFingerprint)
 export function haveSameGuests(one: ClusterFingerprint['guests'], other: ClusterFingerprint['guests']): boolean {
   const [fewer, more] = one.length <= other.length ? [one, other] : [other, one];
   if (fewer.length === 0) return true;
-  const areMost = (isSame: (guest: ClusterFingerprint['guests'][number], index: number) => boolean): boolean =>
+  const isMajority = (isSame: (guest: ClusterFingerprint['guests'][number], index: number) => boolean): boolean =>
     fewer.filter(isSame).length * 2 > fewer.length;
   // Fast path: consecutive polls list guests in the same order.
-  if (areMost(({ vmid, name }, index) => more[index]?.vmid === vmid && more[index]?.name === name))
+  if (isMajority(({ vmid, name }, index) => more[index]?.vmid === vmid && more[index]?.name === name))
     return true;
   const names = new Map(more.map(({ vmid, name }) => [vmid, name]));
-  return areMost(({ vmid, name }) => names.get(vmid) === name);
+  return isMajority(({ vmid, name }) => names.get(vmid) === name);
 }

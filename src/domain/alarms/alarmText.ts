@@ -7,7 +7,7 @@ import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
 /** The number of nodes that a headline names. The rest are counted. */
-const namedAtMost = 3;
+const maxNames = 3;
 
 /** Formats the headline of an alarm with its elapsed time: "px-04 offline for 28s, 11 guests down". */
 export function newsText(alarm: Alarm, nowMs: number): string {
@@ -68,7 +68,7 @@ export function joinedNews(
     alarm: {
       ...common,
       ...alarmTextFields(nodeAlarmMessages.offline, impact),
-      subject: firstNames(names, namedAtMost),
+      subject: firstNames(names, maxNames),
       sinceMs: since.length === 0 ? null : Math.min(...since),
       guests,
     },

@@ -22,7 +22,7 @@ export interface LossFacts {
   readonly recoveryAtMs: number | null;
 }
 
-const namedAtMost = 3;
+const maxNames = 3;
 
 /** Describes what has happened and what will happen to the guests of an offline node. */
 export function lossSentence(facts: LossFacts, nowMs: number): string {
@@ -60,11 +60,11 @@ function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
       facts,
       nowMs,
     ),
-    ...blocked.slice(0, namedAtMost).map(describeBlockedGuest),
-    ...(blocked.length > namedAtMost
-      ? [messages.moreNotRecoverable({ count: blocked.length - namedAtMost })]
+    ...blocked.slice(0, maxNames).map(describeBlockedGuest),
+    ...(blocked.length > maxNames
+      ? [messages.moreNotRecoverable({ count: blocked.length - maxNames })]
       : []),
-    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: firstNames(skipped, namedAtMost) })]),
+    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: firstNames(skipped, maxNames) })]),
   ];
 }
 
@@ -74,7 +74,7 @@ function describeRestarts(
   nowMs: number,
 ): string[] {
   if (names.length === 0) return [];
-  const guests = { count: names.length, names: firstNames(names, namedAtMost) };
+  const guests = { count: names.length, names: firstNames(names, maxNames) };
   const caveat = failingStorages === null ? [] : [messages.storageMayPrevent({ storages: failingStorages })];
   if (recoveryAtMs === null) return [messages.willRestart(guests), ...caveat];
   const format = recoveryAtMs > nowMs ? messages.willRestartAt : messages.restartOverdue;
@@ -90,7 +90,7 @@ function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string
 function describeOtherGuests({ unmanaged, unsure }: LossFacts): string[] {
   const count = unmanaged.length;
   return [
-    ...(count === 0 ? [] : [messages.unmanaged({ count, names: firstNames(unmanaged, namedAtMost) })]),
+    ...(count === 0 ? [] : [messages.unmanaged({ count, names: firstNames(unmanaged, maxNames) })]),
     ...(unsure === 0 ? [] : [messages.unknownGuests({ count: unsure })]),
   ];
 }

@@ -12,7 +12,7 @@ import { placedNews, placeName } from './placedNews.ts';
  */
 const meaningLength = 340;
 const crowdedLength = 180;
-const namedAtMost = 4;
+const maxNames = 4;
 
 /**
  * Summarizes the most severe alarm, its guests and the other active alarms, for which the status bar and the rows
@@ -55,7 +55,7 @@ function guestsOf({ kind, meaning, guests, namesAllGuests }: Alarm): string {
     return '';
   const names = firstNames(
     guests.map(({ name }) => name),
-    namedAtMost,
+    maxNames,
   );
   return ` ${notificationMessages.affectedGuests({ names })}`;
 }

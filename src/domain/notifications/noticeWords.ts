@@ -21,7 +21,7 @@ export interface NoticeSubject {
 }
 
 /** The number of subjects that a notification names. The rest are counted. */
-const namedAtMost = 3;
+const maxNames = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
 export function noticeText(transition: TransitionName, subject: NoticeSubject): string {
@@ -81,7 +81,7 @@ function listItem(alarm: Alarm): string {
 /** Joins the distinct explanations of several alarms. If any of them affect guests, the others are omitted. */
 function meaningOf(transitions: readonly DueTransition[]): string {
   const costly = transitions.filter(({ alarm }) => alarm.guests.length > 0);
-  const reported = (costly.length === 0 ? transitions : costly).slice(0, namedAtMost);
+  const reported = (costly.length === 0 ? transitions : costly).slice(0, maxNames);
   return [...new Set(reported.map(({ alarm }) => alarm.meaning))].join(' ');
 }
 
@@ -101,7 +101,7 @@ export function linkFree(text: string): string {
 }
 
 function listText(names: readonly string[]): string {
-  return firstNames(names, namedAtMost);
+  return firstNames(names, maxNames);
 }
 
 /**

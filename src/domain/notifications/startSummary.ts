@@ -9,7 +9,7 @@ import { placedNews } from './placedNews.ts';
 
 /** How long to wait for the first data before showing the summary. */
 const firstReadingsMs = 10_000;
-const namedAtMost = 3;
+const maxNames = 3;
 
 export interface StartSummaryOptions {
   readonly model: FleetModel;
@@ -38,7 +38,7 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
     const [worst] = failing;
     if (worst === undefined || worst.clusterId === null) return;
     const named = failing
-      .slice(0, namedAtMost)
+      .slice(0, maxNames)
       .map((alarm) => linkFree(placedNews(model, alarm, steadyNews(alarm))));
     const more = failing.length - named.length;
     const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(

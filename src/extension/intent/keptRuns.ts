@@ -8,7 +8,7 @@ import type { OpenIntent } from './openIntent.ts';
 /** Persists which run belongs to which intent document. */
 
 /** When the limit is exceeded, the oldest entries are removed. */
-const mostRuns = 50;
+const maxRuns = 50;
 
 const storedRunsSchema = z.record(
   z.string(),
@@ -76,7 +76,7 @@ export class DocumentRunStore {
     // Other windows write to the same file.
     const others = Object.entries(this.#read()).filter(([key]) => key !== about);
     const own = run === null ? [] : [[about, run] as const];
-    this.#write(Object.fromEntries([...others, ...own].slice(-mostRuns)));
+    this.#write(Object.fromEntries([...others, ...own].slice(-maxRuns)));
   }
 
   #read(): Runs {

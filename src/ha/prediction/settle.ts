@@ -4,7 +4,7 @@ import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { reportedServices } from './reportedServices.ts';
 
 /** The simulation stops after this many rounds if resources keep moving. A drain takes two to four. */
-const mostRounds = 20;
+const maxRounds = 20;
 
 /** The result of simulating the HA manager until the placement is stable. */
 export interface Settled {
@@ -49,7 +49,7 @@ export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterPicture,
     const record = round.records[sid];
     if (record?.state === 'request_start') round.set(sid, { ...record, state: 'started' });
   }
-  for (let count = 0; count < mostRounds; count += 1) {
+  for (let count = 0; count < maxRounds; count += 1) {
     const done = new Set(restless.filter((sid) => isWorkedOn(round.records[sid], members)));
     let isChanged = false;
     for (let again = true; again; isChanged ||= again) {

@@ -9,7 +9,7 @@ export type Wait =
       /** Checked in every simulation step. */
       readonly isSo: () => boolean;
       /** The scenario continues after this time even if the condition is false. */
-      readonly atMostSeconds: number;
+      readonly timeoutSeconds: number;
     };
 
 /** The context in which a scenario acts on a cluster and reports its progress. */
@@ -46,8 +46,8 @@ export function seconds(count: number): Wait {
 }
 
 /** Waits for a condition, with a timeout. */
-export function until(isSo: () => boolean, atMostSeconds: number): Wait {
-  return { kind: 'until', isSo, atMostSeconds };
+export function until(isSo: () => boolean, timeoutSeconds: number): Wait {
+  return { kind: 'until', isSo, timeoutSeconds };
 }
 
 /** Returns the nodes that are running HA resources, busiest first. */

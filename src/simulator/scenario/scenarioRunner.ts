@@ -109,7 +109,7 @@ export class ScenarioRunner {
   #isDone({ wait, waitSinceMs }: Playing): boolean {
     if (wait === null) return true;
     const passedS = ((this.#world.nowMs - waitSinceMs) / 1000) * this.#world.speed;
-    return wait.kind === 'time' ? passedS >= wait.seconds : wait.isSo() || passedS >= wait.atMostSeconds;
+    return wait.kind === 'time' ? passedS >= wait.seconds : wait.isSo() || passedS >= wait.timeoutSeconds;
   }
 
   /** Larger clusters come first, because they show more. */

@@ -12,7 +12,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /** The number of guests that an alarm banner lists by name; the rest are only counted. */
-const namedAtMost = 12;
+const maxNamedGuests = 12;
 
 /**
  * Returns the alarm banners for these clusters, most severe first, or an all-clear banner if there are no alarms.
@@ -104,7 +104,7 @@ function reasonsOnce(banners: readonly Banner[]): Banner[] {
 export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): Banner {
   const { id, tone, icon, sinceMs, meaning, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
-  const named = guests.filter((guest) => guest.id !== alarm.about).slice(0, namedAtMost);
+  const named = guests.filter((guest) => guest.id !== alarm.about).slice(0, maxNamedGuests);
   const by =
     acknowledged === null
       ? ''

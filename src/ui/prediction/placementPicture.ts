@@ -12,7 +12,7 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
 /** Builds the before-and-after diagram and the guest rows of the What If and Maintenance pages. */
 
 /** The number of guests drawn per node, affected guests first. The rest are only counted. */
-const mostCells = 80;
+const maxCellsPerNode = 80;
 
 /** Returns the predicted outcome for an HA resource as a state. */
 function outcomeState(predicted: ResourceOutcome | undefined): StateView {
@@ -109,8 +109,8 @@ interface Drawn {
 }
 
 function fitting(cells: readonly Drawn[]): GuestCell[] {
-  if (cells.length <= mostCells) return cells.map(({ cell }) => cell());
-  const shown = [...cells].sort((a, b) => Number(b.isAffected) - Number(a.isAffected)).slice(0, mostCells);
+  if (cells.length <= maxCellsPerNode) return cells.map(({ cell }) => cell());
+  const shown = [...cells].sort((a, b) => Number(b.isAffected) - Number(a.isAffected)).slice(0, maxCellsPerNode);
   const state = stateView(
     predictionPageMessages.guestsHidden,
     'calm',
@@ -119,7 +119,7 @@ function fitting(cells: readonly Drawn[]): GuestCell[] {
   );
   return [
     ...shown.map(({ cell }) => cell()),
-    { id: 'more', label: commonMessages.andMore({ count: cells.length - mostCells }), state },
+    { id: 'more', label: commonMessages.andMore({ count: cells.length - maxCellsPerNode }), state },
   ];
 }
 

@@ -14,7 +14,7 @@ import { timelinePageMessages } from './timelinePageMessages.ts';
 /** Builds the strips of the timeline page: horizontal bars that show each subject's state over time. */
 
 /** Maximum number of strips. The table lists the events of the remaining subjects. */
-const mostStrips = 60;
+const maxStrips = 60;
 
 export interface StripRowsInput {
   readonly model: FleetModel;
@@ -33,7 +33,7 @@ export function stripRows(input: StripRowsInput): {
   readonly notice: string | null;
 } {
   const all = input.entries.flatMap((entry) => stripsOf(input, entry));
-  const strips = all.slice(0, mostStrips);
+  const strips = all.slice(0, maxStrips);
   const left = all.length - strips.length;
   return {
     strips,

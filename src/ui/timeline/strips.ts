@@ -161,12 +161,12 @@ function joined(pieces: readonly Piece[]): (Span & { readonly state: StateView }
 }
 
 /** Maximum number of states that a screen reader announces. The table lists the rest. */
-const mostSpoken = 12;
+const maxAnnouncedStates = 12;
 
 /** Describes a strip for screen readers: "pve3: Online until 12:03:14, Offline until 12:05:20, then Online". */
 export function stripText(label: string, segments: readonly StripSegment[], nowMs: number): string {
   if (segments.length === 0) return timelinePageMessages.stripEmpty({ subject: label });
-  const spoken = segments.slice(-mostSpoken);
+  const spoken = segments.slice(-maxAnnouncedStates);
   const left = segments.length - spoken.length;
   const parts = spoken.map(({ label: state, toMs }, index) => {
     if (index < spoken.length - 1)

@@ -37,7 +37,7 @@ export interface FeedPicture {
 
 const pageRows = 1_000;
 /** Maximum number of events to load. To see more, the user must narrow the filter or export the events. */
-const mostEvents = 20_000;
+const maxEvents = 20_000;
 /**
  * Each refresh reloads this much history, because events can be written late, such as when a task ends or the
  * database was unavailable.
@@ -99,7 +99,7 @@ export class TimelineFeed {
       recordedFromMs: this.#recorded,
       errors: this.#errors,
       notices: this.#notices,
-      hasMore: this.#events.size < mostEvents && this.#threads.some(({ next }) => next !== null),
+      hasMore: this.#events.size < maxEvents && this.#threads.some(({ next }) => next !== null),
       isReading: this.#running !== null,
     };
   }

@@ -36,14 +36,14 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
   return [...parts, alarmBrief(model)].join(' ').trim();
 }
 
-const namedAtMost = 4;
+const maxNamedAlarms = 4;
 
 /** Returns the view's badge: the number of unacknowledged critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
   const loud = model.alarms
     .leading()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
-  const named = loud.slice(0, namedAtMost).map((alarm) => placedNews(model, alarm, steadyNews(alarm)));
+  const named = loud.slice(0, maxNamedAlarms).map((alarm) => placedNews(model, alarm, steadyNews(alarm)));
   const more = loud.length - named.length;
   const list = named.join('; ');
   return {

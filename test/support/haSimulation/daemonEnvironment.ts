@@ -42,7 +42,7 @@ export interface SimulatedCluster {
 }
 
 /** Most seconds that the waiting of one iteration may add up to, and what each thing is worth. */
-const mostSleepS = 300;
+const maxSleepS = 300;
 const sleepS = { action: 2, lock: 1, refusedLock: 11, idle: 5 };
 
 /** What one daemon of one node sees of the simulated cluster. */
@@ -241,7 +241,7 @@ export class DaemonEnvironment implements HaEnvironment {
 
   #sleep(seconds: number): void {
     this.#sleptS += seconds;
-    if (this.#sleptS > mostSleepS) throw new SimulationAbort('an iteration takes too long');
+    if (this.#sleptS > maxSleepS) throw new SimulationAbort('an iteration takes too long');
   }
 }
 

@@ -109,6 +109,6 @@ function isAddress(text: string): boolean {
 }
 
 /** Proxmox rejects prefix lengths below 8. */
-function isPrefix(text: string, most: number): boolean {
-  return /^\d{1,3}$/.test(text) && Number(text) >= 8 && Number(text) <= most;
+function isPrefix(text: string, max: number): boolean {
+  return /^\d{1,3}$/.test(text) && Number(text) >= 8 && Number(text) <= max;
 }

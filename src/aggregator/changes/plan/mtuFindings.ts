@@ -26,16 +26,16 @@ export async function mtuFindings(
     const isVirtio = head === 'virtio' || pairs.get('model') === 'virtio' || pairs.has('virtio');
     const isUsed = kind === 'lxc' || (isVirtio && mtu !== 1);
     if (bridge === undefined || !Number.isFinite(mtu) || !isUsed) continue;
-    const most = await probe.bridgeMtu(node, bridge);
-    if (most === null)
+    const max = await probe.bridgeMtu(node, bridge);
+    if (max === null)
       findings.push(
         warning('mtu_unknown', planFindingMessages.mtuUnknown({ key, bridge, node, mtu }), 'nics'),
       );
-    else if (mtu > most)
+    else if (mtu > max)
       findings.push(
         blocked(
           'mtu_too_large',
-          planFindingMessages.mtuTooLarge({ key, mtu, bridge, node, max: most }),
+          planFindingMessages.mtuTooLarge({ key, mtu, bridge, node, max }),
           'nics',
         ),
       );

@@ -140,13 +140,13 @@ export class RunEngine {
    * Resolves when this process has finished a run or the timeout has passed; immediately if it is not working on the
    * run.
    */
-  async settledWithin(uuid: string, atMostMs: number): Promise<void> {
+  async settledWithin(uuid: string, timeoutMs: number): Promise<void> {
     const running = this.#running.get(uuid);
     if (running === undefined) return;
     const { clock } = this.#options;
     let timer: Disposable | null = null;
     const late = new Promise<void>((resolve) => {
-      timer = clock.setTimeout(resolve, atMostMs);
+      timer = clock.setTimeout(resolve, timeoutMs);
     });
     await Promise.race([running, late]).finally(() => timer?.dispose());
   }

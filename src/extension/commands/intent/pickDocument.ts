@@ -7,7 +7,7 @@ import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
-const mostFiles = 200;
+const maxFiles = 200;
 
 /**
  * Returns the intent document that a command applies to: its argument, the active editor, the document of the active
@@ -43,7 +43,7 @@ function activeUri(): vscode.Uri | undefined {
 }
 
 async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
-  const files = await vscode.workspace.findFiles(intentFileGlob, undefined, mostFiles);
+  const files = await vscode.workspace.findFiles(intentFileGlob, undefined, maxFiles);
   if (files.length === 0) throw new OperatorError(intentCommandMessages.noDocuments());
   const items = files
     .map((uri) => ({

@@ -38,7 +38,7 @@ class Fixture {
   readonly calls: string[] = [];
   changes = 0;
   running = 0;
-  mostRunning = 0;
+  maxRunning = 0;
   answer: (path: string) => unknown = (path) =>
     path === '/cluster/replication'
       ? []
@@ -71,7 +71,7 @@ class Fixture {
   async #get(path: string): Promise<unknown> {
     this.calls.push(path);
     this.running += 1;
-    this.mostRunning = Math.max(this.mostRunning, this.running);
+    this.maxRunning = Math.max(this.maxRunning, this.running);
     try {
       const answer = await this.answer(path);
       if (answer instanceof Error) throw answer;
@@ -261,7 +261,7 @@ describe('local resource tracking', () => {
     assert.deepEqual(k.known, [101, 103]);
     await k.tracker.ensure([101, 103], 1_500);
     assert.deepEqual(await k.readIn(minute), []);
-    assert.ok(k.mostRunning <= 5);
+    assert.ok(k.maxRunning <= 5);
   });
 
   it('does not wait past the timeout, or for guests that cannot be read', async () => {

@@ -8,17 +8,17 @@ describe('SerialQueue', () => {
     const clock = new FakeClock();
     const gate = new SerialQueue(100, clock);
     let out = 0;
-    let most = 0;
+    let peak = 0;
     const calls = Array.from({ length: 4 }, () =>
       gate.run(async () => {
-        most = Math.max(most, ++out);
+        peak = Math.max(peak, ++out);
         await delay(clock, 20);
         out -= 1;
       }),
     );
     await clock.advance(80);
     await Promise.all(calls);
-    assert.equal(most, 1);
+    assert.equal(peak, 1);
     assert.equal(clock.pendingTimers, 0);
   });
 
