@@ -31,9 +31,9 @@ class TickingText extends HTMLElement {
   renew(): string | null {
     const text = this.#read();
     if (text === this.textContent) return null;
-    const isNews = this.textContent !== '' && this.due?.words.includes(text) === true;
+    const shouldAnnounce = this.textContent !== '' && this.due?.words.includes(text) === true;
     this.textContent = text;
-    return isNews ? `${this.due?.about}: ${text}.` : null;
+    return shouldAnnounce ? `${this.due?.about}: ${text}.` : null;
   }
 }
 customElements.define('ticking-text', TickingText);
@@ -42,8 +42,8 @@ customElements.define('ticking-text', TickingText);
 export function startTicking(say: (text: string) => void): void {
   setInterval(() => {
     const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((each) => each.renew());
-    const news = due.filter((text) => text !== null);
-    if (news.length > 0) say(news.join(' '));
+    const announcements = due.filter((text) => text !== null);
+    if (announcements.length > 0) say(announcements.join(' '));
   }, 1_000);
 }
 

@@ -34,7 +34,7 @@ export async function measureAlarms(): Promise<Figure[]> {
   try {
     await connect(workbench, await aggregator.app.listen({ host: '127.0.0.1', port: 0 }));
     const figures: Figure[] = [];
-    for (const { title, begin, news, end } of incidents) {
+    for (const { title, begin, headline: news, end } of incidents) {
       const isShown = async (): Promise<boolean> => news.test(await readableStatus(workbench));
       const [knownMs, shownMs] = await Promise.all([
         momentOf(title, () => news.test(known())),

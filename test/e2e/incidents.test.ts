@@ -89,7 +89,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, news, facts, meaning, end } of [standingIncident, ...incidents]) {
+  for (const { title, begin, headline: news, facts, meaning, end } of [standingIncident, ...incidents]) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);

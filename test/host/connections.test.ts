@@ -45,7 +45,7 @@ describe('connections in a real extension host', () => {
     );
   const cluster = (id: string) => parts.services.model.cluster(id);
   /** The status bar lags the model by up to 250 ms. */
-  const waitForBadNews = (): Promise<true> =>
+  const waitForUnhealthyStatus = (): Promise<true> =>
     eventually(
       'the status bar to show a problem',
       () => (/^\$\((pass|info|beaker)\)/.test(parts.quorumItem.shown?.text ?? '') ? undefined : true),
@@ -119,7 +119,7 @@ describe('connections in a real extension host', () => {
     const state = stateOf('conn');
     assert.ok(state?.kind === 'halted');
     assert.match(state.error.message, messagePattern(extensionMessages.secretFormatUnknown));
-    await waitForBadNews();
+    await waitForUnhealthyStatus();
     assert.deepEqual(await parts.services.secrets.read('conn').then(({ state: read }) => read), 'unreadable');
     assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 20);
     const { tree } = parts.services;
@@ -178,7 +178,7 @@ describe('connections in a real extension host', () => {
       () => (cluster('cluster:conn.lab')?.freshness.error?.code === 'unauthorized' ? true : undefined),
       () => cluster('cluster:conn.lab')?.freshness,
     );
-    await waitForBadNews();
+    await waitForUnhealthyStatus();
     assert.equal(rowCount(), rows, 'the last data is kept');
     await parts.services.secrets.store('conn', { kind: 'proxmox', tokens: simulated.tokens });
     await waitForReading(lastRead);

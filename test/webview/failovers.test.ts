@@ -80,10 +80,10 @@ describe('countdowns on the HA status page', function () {
   it('appear below the critical alarms, which link to their guests', async () => {
     await showAt(5);
     const wrong = shown.page.getByRole('region', { name: webviewMessages.alarms() });
-    const news = await wrong.locator('.edge-fail strong').allInnerTexts();
-    assert.equal(news.length, 3);
+    const headlines = await wrong.locator('.edge-fail strong').allInnerTexts();
+    assert.equal(headlines.length, 3);
     assert.match(
-      news.join('|'),
+      headlines.join('|'),
       messagePattern(alarmMessages.withImpact, {
         headline: messagePattern(alarmMessages.withAge, {
           condition: `pve4 ${nodeAlarmMessages.offline()}`,

@@ -8,7 +8,7 @@ import { type Alarm, isRisk } from './alarm.ts';
 import { type AlarmKind, alarmKind, alarmKinds } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import { steadyNews } from './alarmText.ts';
+import { staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './readingAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
@@ -138,11 +138,11 @@ export class AlarmRegistry {
       );
       return found;
     }
-    const news = inOrder(this.#lastSeen.get(clusterId) ?? [])
+    const headlines = inOrder(this.#lastSeen.get(clusterId) ?? [])
       .filter((before) => !found.some(({ id }) => id === before.id))
-      .map(steadyNews);
-    if (news.length === 0) return found;
-    const meaning = `${blind.meaning} ${alarmMessages.previousAlarms({ alarms: firstNames(news, 2) })}`;
+      .map(staticHeadline);
+    if (headlines.length === 0) return found;
+    const meaning = `${blind.meaning} ${alarmMessages.previousAlarms({ alarms: firstNames(headlines, 2) })}`;
     return found.map((alarm) => (alarm === blind ? { ...alarm, meaning } : alarm));
   }
 

@@ -10,22 +10,22 @@ const hourMs = 3_600_000;
 const maxNames = 3;
 
 /** Formats the headline of an alarm with its elapsed time: "px-04 offline for 28s, 11 guests down". */
-export function newsText(alarm: Alarm, nowMs: number): string {
-  if (alarm.sinceMs === null) return steadyNews(alarm);
-  return newsWithAge(alarm, formatDuration(nowMs - alarm.sinceMs));
+export function alarmHeadline(alarm: Alarm, nowMs: number): string {
+  if (alarm.sinceMs === null) return staticHeadline(alarm);
+  return headlineWithAge(alarm, formatDuration(nowMs - alarm.sinceMs));
 }
 
 /** Formats the headline for a row, which must not change every second: "px-04 offline for 3m, 11 guests down". */
-export function rowNews(alarm: Alarm, nowMs: number): string {
-  if (alarm.sinceMs === null) return steadyNews(alarm);
+export function rowHeadline(alarm: Alarm, nowMs: number): string {
+  if (alarm.sinceMs === null) return staticHeadline(alarm);
   const ageMs = nowMs - alarm.sinceMs;
   // "For at least <1m" would be meaningless.
-  if (alarm.mayBeOlder === true && ageMs < minuteMs) return steadyNews(alarm);
-  return newsWithAge(alarm, roughDuration(ageMs));
+  if (alarm.mayBeOlder === true && ageMs < minuteMs) return staticHeadline(alarm);
+  return headlineWithAge(alarm, roughDuration(ageMs));
 }
 
 /** Formats the headline with an elapsed time that is already formatted. */
-export function newsWithAge(alarm: Alarm, age: string): string {
+export function headlineWithAge(alarm: Alarm, age: string): string {
   const { what, timedWhat } = alarm;
   return join(
     alarm,
@@ -51,7 +51,7 @@ export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
 }
 
 /** Merges the leading alarms into one whose headline names all of their nodes, and returns how many were merged. */
-export function joinedNews(
+export function mergeLeadingAlarms(
   alarms: readonly Alarm[],
 ): { readonly alarm: Alarm; readonly count: number } | null {
   const same = leadingAlarms(alarms);
@@ -77,7 +77,7 @@ export function joinedNews(
 }
 
 /** Formats the headline without an elapsed time, for screen readers and for texts that are not updated. */
-export function steadyNews(alarm: Alarm): string {
+export function staticHeadline(alarm: Alarm): string {
   return join(alarm, alarm.what);
 }
 

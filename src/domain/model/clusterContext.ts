@@ -3,7 +3,7 @@ import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { type ConnectionView, dataAge, freshnessState, lastReadMs } from '../states/freshnessStates.ts';
 import { fencingState, masterState } from '../states/haStackStates.ts';
-import { isBadNewsCurrent, quorumAge } from '../states/quorumAge.ts';
+import { isQuorumFailureCurrent, quorumAge } from '../states/quorumAge.ts';
 import { lastQuorumState, quorumDeviceState, quorumState } from '../states/quorumStates.ts';
 import { lastKnownState } from '../states/states.ts';
 
@@ -39,7 +39,7 @@ export interface ContextInputs {
 /** Evaluates the cluster-level states as of `nowMs`. */
 export function clusterContext(cluster: Cluster, inputs: ContextInputs): ClusterContext {
   const { connection, nowMs } = inputs;
-  const badQuorumIsCurrent = isBadNewsCurrent(cluster, connection, nowMs);
+  const badQuorumIsCurrent = isQuorumFailureCurrent(cluster, connection, nowMs);
   const reported = lastKnownReason(cluster, connection, nowMs);
   const lastKnown = reported === null && inputs.isOutdated === true ? 'stale' : reported;
   const old = !badQuorumIsCurrent && (lastKnown === 'stale' || lastKnown === 'neverRead');
@@ -61,7 +61,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
 
 /** The HA status is reliable only if it is fresh and the connected node has quorum. */
 function lastKnownReason(cluster: Cluster, connection: ConnectionView, nowMs: number): LastKnownReason {
-  if (cluster.quorum.state === 'notQuorate' && isBadNewsCurrent(cluster, connection, nowMs))
+  if (cluster.quorum.state === 'notQuorate' && isQuorumFailureCurrent(cluster, connection, nowMs))
     return 'noQuorum';
   const age = dataAge(cluster, connection, nowMs);
   if (age === 'never') return 'neverRead';

@@ -1,10 +1,10 @@
 import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import { type Alarm, isRisk, isStanding } from '../alarms/alarm.ts';
-import { steadyNews } from '../alarms/alarmText.ts';
+import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { notificationMessages } from './notificationMessages.ts';
-import { placedNews, placeName } from './placedNews.ts';
+import { headlineWithCluster, placeName } from './placedNews.ts';
 
 /**
  * Maximum lengths of the explanation: about ten lines of a narrow side bar, and about six if guests are listed after
@@ -31,12 +31,12 @@ export function alarmBrief(model: FleetModel): string {
   // The status bar names nodes that are offline together, so the summary explains both.
   const fellow = first.kind === 'nodeLost' ? others.find(isSameOutage) : undefined;
   const brief = `${meaningOf(model, first)}${fellow === undefined ? guestsOf(first) : ` ${meaningOf(model, fellow)}`}`;
-  const news = beside.map((alarm) =>
-    alarm.clusterId === first.clusterId ? steadyNews(alarm) : placedNews(model, alarm, steadyNews(alarm)),
+  const headlines = beside.map((alarm) =>
+    alarm.clusterId === first.clusterId ? staticHeadline(alarm) : headlineWithCluster(model, alarm, staticHeadline(alarm)),
   );
-  return news.length === 0
+  return headlines.length === 0
     ? brief
-    : `${brief} ${notificationMessages.otherAlarms({ alarms: firstNames(news, 2) })}`;
+    : `${brief} ${notificationMessages.otherAlarms({ alarms: firstNames(headlines, 2) })}`;
 }
 
 /** Formats the explanation of an alarm without its condition, which the status bar and the row already show. */

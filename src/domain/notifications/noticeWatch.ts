@@ -105,7 +105,7 @@ export class NoticeWatch implements Disposable {
       this.#tellSplit(clusterId, cluster, passedMs);
       const due = cluster.due(passedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
-      const fresh = due.transitions.filter((transition) => this.#isNews(clusterId, cluster, transition, passedMs));
+      const fresh = due.transitions.filter((transition) => this.#shouldNotify(clusterId, cluster, transition, passedMs));
       for (const { cell } of due.transitions) cell.accept();
       for (const one of fresh) if (one.transition === 'unreachable') unreadable.push([clusterId, one]);
       this.#tellCluster(clusterId, cluster, fresh, passedMs);
@@ -131,7 +131,7 @@ export class NoticeWatch implements Disposable {
       return;
     }
     const isDue = cluster.due(passedMs).transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
-    if (!isDue || !this.#isNews(clusterId, cluster, split, passedMs)) return;
+    if (!isDue || !this.#shouldNotify(clusterId, cluster, split, passedMs)) return;
     for (const node of untold) this.#remember(clusterId, node, passedMs);
     for (const { transition, cell } of [split, ...untold]) {
       cell.accept();
@@ -141,7 +141,7 @@ export class NoticeWatch implements Disposable {
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
-  #isNews(clusterId: string, cluster: ClusterTransitions, due: DueTransition, passedMs: number): boolean {
+  #shouldNotify(clusterId: string, cluster: ClusterTransitions, due: DueTransition, passedMs: number): boolean {
     const { settings, isWatched } = this.#options;
     if (!settings.isOn(transitionRule(due.transition).kind) || isWatched(clusterId)) return false;
     // Each connection reports its own loss of contact.
@@ -189,7 +189,7 @@ export class NoticeWatch implements Disposable {
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
       const transition = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('unreachable')[0];
       if (transition === undefined) continue;
-      if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, transition, passedMs))
+      if (!due.some(([clusterId]) => clusterId === id) && !this.#shouldNotify(id, cluster, transition, passedMs))
         continue;
       transition.cell.accept();
       cluster.reported('unreachable', passedMs);

@@ -2,7 +2,7 @@ import { firstNames, formatAge, formatDuration } from '../../base/format.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
-import { newsWithAge, steadyNews } from '../alarms/alarmText.ts';
+import { headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAt } from '../model/taskAddress.ts';
@@ -41,12 +41,12 @@ function sentencesOf(transition: TransitionName, subject: NoticeSubject): string
     return messages.recoveryFinished({ cluster, nodes: subjects, details: meaningOf(transitions) });
   if (transition === 'disarmedLong') {
     const headline =
-      alarm.sinceMs === null ? steadyNews(alarm) : newsWithAge(alarm, formatAge(nowMs - alarm.sinceMs));
+      alarm.sinceMs === null ? staticHeadline(alarm) : headlineWithAge(alarm, formatAge(nowMs - alarm.sinceMs));
     return messages.reminder({ cluster, headline, nextStep });
   }
   const guests = transitions.flatMap((one) => one.alarm.guests.filter(({ id }) => id === one.subject));
   if (guests.length > 0 || rest.length === 0) {
-    const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : steadyNews(alarm);
+    const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : staticHeadline(alarm);
     return messages.alarm({ cluster, headline, details: `${meaning} ${nextStep}` });
   }
   // The guests of storage and backup alarms are not down and may overlap, so they are not added up.
@@ -57,7 +57,7 @@ function sentencesOf(transition: TransitionName, subject: NoticeSubject): string
       details: nextStep,
     });
   const count = alarm.kind !== 'nodeLost' ? 0 : transitions.reduce((sum, one) => sum + one.alarm.guests.length, 0);
-  const headline = steadyNews({
+  const headline = staticHeadline({
     ...alarm,
     subject: subjects === '' ? null : subjects,
     cost: count === 0 ? null : alarmMessages.guestsDown({ count }),
@@ -74,7 +74,7 @@ function guestsHeadline(guests: readonly AlarmGuest[], { what: condition }: Alar
 
 /** Formats a headline for a comma-separated list, with the impact in parentheses. */
 function listItem(alarm: Alarm): string {
-  const headline = steadyNews({ ...alarm, cost: null });
+  const headline = staticHeadline({ ...alarm, cost: null });
   return alarm.cost === null ? headline : messages.withImpact({ headline, impact: alarm.cost });
 }
 

@@ -5,8 +5,8 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
 import { nameText } from '../text/labels.ts';
 
 /** Prefixes the headline of an alarm with the name of its cluster or connection. */
-export function placedNews(model: FleetModel, alarm: Alarm, news: string): string {
-  return alarmMessages.withCluster({ cluster: placeName(model, alarm), headline: news });
+export function headlineWithCluster(model: FleetModel, alarm: Alarm, headline: string): string {
+  return alarmMessages.withCluster({ cluster: placeName(model, alarm), headline });
 }
 
 /** Returns the name of an alarm's cluster, or of its connection if that has not reported any cluster. */

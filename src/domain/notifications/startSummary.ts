@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { steadyNews } from '../alarms/alarmText.ts';
+import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { Notice, NoticeSettings } from './noticeKinds.ts';
 import { linkFree } from './noticeWords.ts';
 import { notificationMessages } from './notificationMessages.ts';
-import { placedNews } from './placedNews.ts';
+import { headlineWithCluster } from './placedNews.ts';
 
 /** How long to wait for the first data before showing the summary. */
 const firstReadingsMs = 10_000;
@@ -39,7 +39,7 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
     if (worst === undefined || worst.clusterId === null) return;
     const named = failing
       .slice(0, maxNames)
-      .map((alarm) => linkFree(placedNews(model, alarm, steadyNews(alarm))));
+      .map((alarm) => linkFree(headlineWithCluster(model, alarm, staticHeadline(alarm))));
     const more = failing.length - named.length;
     const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
       '; ',

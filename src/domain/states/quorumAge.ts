@@ -40,7 +40,7 @@ export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: n
  * Whether a loss of quorum or a split was reported recently. This takes precedence even if the rest of the data is
  * stale.
  */
-export function isBadNewsCurrent(cluster: Cluster, connection: ConnectionView, nowMs: number): boolean {
+export function isQuorumFailureCurrent(cluster: Cluster, connection: ConnectionView, nowMs: number): boolean {
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
   const age = quorumAge(cluster, connection, nowMs);

@@ -23,10 +23,10 @@ export class FindingsFeature implements Disposable {
   constructor(services: Services) {
     this.#services = services;
     this.#need = this.#owned.add(new DataNeed(() => services.registry.need()));
-    const firstNews = this.#owned.add(
+    const firstClusterListener = this.#owned.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
-        firstNews.dispose();
+        firstClusterListener.dispose();
         void this.load().catch((error: unknown) =>
           services.logger.error('Failed to load the HA configuration checks', { error }),
         );

@@ -9,10 +9,10 @@ export class SurvivalFeature implements Disposable {
 
   constructor(services: Services) {
     this.#services = services;
-    const firstNews = this.#owned.add(
+    const firstClusterListener = this.#owned.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
-        firstNews.dispose();
+        firstClusterListener.dispose();
         void this.#watch().catch((error: unknown) =>
           services.logger.error('Failed to load the failure tolerance check', { error }),
         );

@@ -15,10 +15,10 @@ export class NoticeFeature implements Disposable {
   /** @param isWatched returns whether the user is currently viewing a cluster's page. */
   constructor(services: Services, isWatched: (clusterId: string) => boolean) {
     this.#services = services;
-    const firstNews = this.#owned.add(
+    const firstClusterListener = this.#owned.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
-        firstNews.dispose();
+        firstClusterListener.dispose();
         void this.#watch(isWatched).catch((error: unknown) =>
           services.logger.error('Failed to load notifications', { error }),
         );

@@ -22,7 +22,7 @@ interface Seen {
  * Detects new requests that need the user's approval, and decisions on the user's own requests. Requests found at the
  * first check, or after the identity changes, appear only in the badge.
  */
-export class RequestNews {
+export class RequestNotifier {
   readonly #settings: Pick<NoticeSettings, 'isOn'>;
   readonly #seen = new Map<string, Seen>();
 
@@ -32,11 +32,11 @@ export class RequestNews {
 
   /** Returns the notifications for everything that has changed since the previous check. */
   check(pictures: readonly DeskPicture[]): Notice[] {
-    const news = pictures.flatMap((picture) => this.#newsOf(picture));
-    return this.#settings.isOn('deletion') ? news : [];
+    const notifications = pictures.flatMap((picture) => this.#notificationsFor(picture));
+    return this.#settings.isOn('deletion') ? notifications : [];
   }
 
-  #newsOf({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notice[] {
+  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notice[] {
     if (me === null || readAtMs === null) return [];
     const before = this.#seen.get(connectionId);
     this.#seen.set(connectionId, {

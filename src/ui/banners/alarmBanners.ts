@@ -3,10 +3,10 @@ import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts'
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { newsWithAge, steadyNews } from '../../domain/alarms/alarmText.ts';
+import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
-import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
 import { whyOff } from '../operations/whyOff.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
@@ -36,10 +36,10 @@ export function alarmBanners(
         )
         .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
     );
-  const news = alarms.filter((alarm) => !isStanding(alarm));
+  const active = alarms.filter((alarm) => !isStanding(alarm));
   const standing = standingBanner(model, alarms.filter(isStanding), clusters.length > 1);
-  if (news.length > 0)
-    return [...reasonsOnce(news.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...standing];
+  if (active.length > 0)
+    return [...reasonsOnce(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...standing];
   const isKnown = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
@@ -53,7 +53,7 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
   return shownAlarms(model, clusters)
     .filter((alarm) => alarm.acknowledged === null && !isStanding(alarm))
     .slice(0, 3)
-    .map((alarm) => `${placedNews(model, alarm, steadyNews(alarm))}.`)
+    .map((alarm) => `${headlineWithCluster(model, alarm, staticHeadline(alarm))}.`)
     .join(' ');
 }
 
@@ -111,13 +111,13 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
       : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: clockText(acknowledged.atMs) })}`;
   const acknowledge = { label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } } as const;
   const withCluster = (headline: string): string =>
-    isPlaced || alarm.subject === null ? placedNews(model, alarm, headline) : headline;
+    isPlaced || alarm.subject === null ? headlineWithCluster(model, alarm, headline) : headline;
   return {
     id,
     tone: acknowledged === null ? tone : 'calm',
     icon,
-    what: withCluster(steadyNews(alarm)),
-    ...(sinceMs === null ? {} : { timedWhat: timedText((age) => withCluster(newsWithAge(alarm, age))) }),
+    what: withCluster(staticHeadline(alarm)),
+    ...(sinceMs === null ? {} : { timedWhat: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
     why: `${meaning}${by}`,
     guests: {
       named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),
@@ -151,7 +151,7 @@ function standingBanner(model: FleetModel, standing: readonly Alarm[], hasSevera
   const named = standing.slice(0, 3);
   const more = standing.length - named.length;
   const warnings = named
-    .map((alarm) => (hasSeveral ? placedNews(model, alarm, steadyNews(alarm)) : steadyNews(alarm)))
+    .map((alarm) => (hasSeveral ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm)))
     .join('; ');
   const buttons = named.flatMap(({ actions }) => actions.slice(0, 1));
   return [

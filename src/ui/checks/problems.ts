@@ -1,6 +1,6 @@
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
@@ -35,7 +35,7 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
       return {
         code: kind,
         severity: isStanding(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
-        message: `${steadyNews(alarm)}. ${meaning}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
+        message: `${staticHeadline(alarm)}. ${meaning}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
         range,
         related: [],
       };

@@ -1,6 +1,6 @@
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
-import { newsText } from '../../domain/alarms/alarmText.ts';
+import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -259,7 +259,7 @@ function attentionCard(
       toneIcons[worst.tone],
       own.explanation,
     ),
-    facts: alarms.slice(0, 4).map((alarm) => ({ label: '', value: newsText(alarm, nowMs) })),
+    facts: alarms.slice(0, 4).map((alarm) => ({ label: '', value: alarmHeadline(alarm, nowMs) })),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
@@ -21,7 +21,7 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
       ...own,
       tone: alarm.tone,
       icon: rollUpIcon(alarm.tone) ?? alarm.icon,
-      explanation: `${steadyNews(alarm)}. ${alarm.meaning}${unread === undefined ? '' : ` ${unread}`}`,
+      explanation: `${staticHeadline(alarm)}. ${alarm.meaning}${unread === undefined ? '' : ` ${unread}`}`,
       nextStep: alarm.nextStep,
     };
   if (unread === undefined || toneRank.unknown <= toneRank[own.tone]) return own;

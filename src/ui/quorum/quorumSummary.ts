@@ -3,11 +3,11 @@ import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { joinedNews, newsText, steadyNews, tickOf } from '../../domain/alarms/alarmText.ts';
+import { mergeLeadingAlarms, alarmHeadline, staticHeadline, tickOf } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
@@ -68,11 +68,11 @@ type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 
 /** The editor truncates an item at two fifths of the window width, so the headline comes first and the rest is short. */
 function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm, nowMs: number): Label {
-  const { alarm: first, count } = joinedNews(alarms) ?? { alarm: loudest, count: 1 };
+  const { alarm: first, count } = mergeLeadingAlarms(alarms) ?? { alarm: loudest, count: 1 };
   const isAlone = leadingClusters(model).length === 1;
-  const news = newsText(first, nowMs);
+  const news = alarmHeadline(first, nowMs);
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
-  const place = isAlone && first.subject !== null ? news : placedNews(model, first, news);
+  const place = isAlone && first.subject !== null ? news : headlineWithCluster(model, first, news);
   const isSeen = first.acknowledged !== null;
   // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
   const seen = isSeen ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
@@ -82,7 +82,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
     ...(seen > 0 ? [statusBarMessages.acknowledgedCount({ count: seen })] : []),
   ].join(' · ');
   const prefix = isSeen ? `$(bell-slash) ${statusBarMessages.acknowledged()} ·` : `$(${first.icon})`;
-  const headline = placedNews(model, first, steadyNews(first));
+  const headline = headlineWithCluster(model, first, staticHeadline(first));
   return {
     text: `${prefix} ${iconFreeText(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
     background: backgroundOf(first),
@@ -244,7 +244,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, tooltipAlarms).map((alarm) => {
-    const news = escapeMarkdown(placedNews(model, alarm, newsText(alarm, nowMs)), 200);
+    const news = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
     const by =
       alarm.acknowledged === null
         ? ''

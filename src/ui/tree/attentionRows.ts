@@ -1,5 +1,5 @@
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
-import { leadingAlarms, steadyNews } from '../../domain/alarms/alarmText.ts';
+import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { badgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
@@ -36,7 +36,7 @@ export function attentionRow(
  */
 function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
   // Omit the subject if it is the record itself, whose name is already the label.
-  const description = steadyNews({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
+  const description = staticHeadline({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
   return {
     ticks: false,
     row: {
@@ -60,11 +60,11 @@ function nextOf(
   alarms: readonly Alarm[],
   { clusterId, nowMs }: MemberPlace,
 ): string {
-  const news = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isStanding(alarm)));
-  const alarm = news.find(({ about }) => rowOf(model, about) === recordId);
+  const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isStanding(alarm)));
+  const alarm = active.find(({ about }) => rowOf(model, about) === recordId);
   const isCutOff =
     model.lossOf(recordId) !== undefined &&
-    news.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');
+    active.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
   const failover = failoverOf(model, entry, recordId);

@@ -3,7 +3,7 @@ import { roughDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import { isStanding } from '../../domain/alarms/alarm.ts';
-import { joinedNews, rowNews, steadyNews } from '../../domain/alarms/alarmText.ts';
+import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { clusterRefusal, connectionStateView } from '../../domain/states/freshnessStates.ts';
@@ -73,18 +73,18 @@ function clusterFacts(
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.of(clusterId);
-  const news = alarms.filter((one) => !isStanding(one));
-  const { alarm, count } = joinedNews(news) ?? {};
+  const active = alarms.filter((one) => !isStanding(one));
+  const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =
     sinceMs === null ? label : formatTimedText(timedLabelOf(freshness), roughDuration(nowMs - sinceMs));
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
       {
-        text: rowNews(alarm, nowMs),
-        accessibleText: alarm.kind === 'nodeLost' ? steadyNews(alarm) : rowNews(alarm, nowMs),
+        text: rowHeadline(alarm, nowMs),
+        accessibleText: alarm.kind === 'nodeLost' ? staticHeadline(alarm) : rowHeadline(alarm, nowMs),
       },
-      news.length > (count ?? 0) ? treeMessages.moreAlarms({ count: news.length - (count ?? 0) }) : null,
+      active.length > (count ?? 0) ? treeMessages.moreAlarms({ count: active.length - (count ?? 0) }) : null,
       alarm.kind === 'quorumLost' ? seenBy(cluster) : quorum.label,
     ];
   if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
@@ -103,7 +103,7 @@ function clusterFacts(
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
   const [standing] = alarms;
-  return [quorum.label, duplicate, size, late, standing === undefined ? survival : rowNews(standing, nowMs)];
+  return [quorum.label, duplicate, size, late, standing === undefined ? survival : rowHeadline(standing, nowMs)];
 }
 
 /** Returns the failure tolerance for screen readers. */

@@ -1,7 +1,7 @@
 import { clockTextWithSeconds } from '../../base/clockText.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
-import { newsText } from '../../domain/alarms/alarmText.ts';
+import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
@@ -92,7 +92,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     lines.push(
       '',
       `${haStatusMessages.alarms()}:`,
-      ...alarms.map((alarm) => `- ${ticketText(newsText(alarm, nowMs))}: ${ticketText(alarm.meaning, 600)}`),
+      ...alarms.map((alarm) => `- ${ticketText(alarmHeadline(alarm, nowMs))}: ${ticketText(alarm.meaning, 600)}`),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
     const shown = model.state(id);

@@ -1,7 +1,7 @@
-import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmBrief } from '../../domain/notifications/alarmBrief.ts';
-import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { categoryNames } from './treeCategories.ts';
 import { filterMessage } from './treeFilter.ts';
@@ -43,7 +43,7 @@ export function treeBadge(model: FleetModel): { readonly count: number; readonly
   const loud = model.alarms
     .leading()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
-  const named = loud.slice(0, maxNamedAlarms).map((alarm) => placedNews(model, alarm, steadyNews(alarm)));
+  const named = loud.slice(0, maxNamedAlarms).map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
   const more = loud.length - named.length;
   const list = named.join('; ');
   return {

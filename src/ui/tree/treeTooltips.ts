@@ -7,7 +7,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { newsText } from '../../domain/alarms/alarmText.ts';
+import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverOf } from '../../domain/alarms/failover.ts';
 import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -141,7 +141,7 @@ function clusterLines(
 ): FactLine[] {
   const { cluster } = context;
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
-  const troubles = model.alarms.of(clusterId).map((alarm) => newsText(alarm, nowMs));
+  const troubles = model.alarms.of(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
   return [
     [haStatusMessages.quorum(), context.quorum.label],
     [

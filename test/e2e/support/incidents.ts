@@ -43,7 +43,7 @@ export interface Incident {
   readonly title: string;
   readonly begin: Step;
   /** The headline in the status bar and in the cluster's row. */
-  readonly news: RegExp;
+  readonly headline: RegExp;
   /** The condition and the impact, each of which must appear exactly three times. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
   /** The explanation above the tree. */
@@ -131,23 +131,23 @@ const brief = (subject: string, explanation: RegExp): RegExp =>
   messagePattern(notificationMessages.brief, { subject, explanation });
 
 /** The headline and facts of an alarm whose headline consists of a condition and an impact. */
-function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'news' | 'facts'> {
+function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
   // Matching the impact with its separator excludes the failure tolerance badge, which also counts guests.
-  return { news: withImpact(condition, impact), facts: [condition, withImpact('', impact)] };
+  return { headline: withImpact(condition, impact), facts: [condition, withImpact('', impact)] };
 }
 
 /** The same for an alarm about the cluster as a whole, whose headline starts with the cluster's name. */
-function clusterReportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'news' | 'facts'> {
-  const { news, facts } = reportedAs(condition, impact);
-  return { news: withCluster('prod', news), facts };
+function clusterReportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
+  const { headline, facts } = reportedAs(condition, impact);
+  return { headline: withCluster('prod', headline), facts };
 }
 
 /** The same for an offline node, whose headline must come first and whose state must not repeat the impact. */
-function reportedAsOffline(node: string): Pick<Incident, 'news' | 'facts'> {
+function reportedAsOffline(node: string): Pick<Incident, 'headline' | 'facts'> {
   const detail = messagePattern(nodeStateMessages.unmanagedGuests, { count });
   const repeatedImpact = messagePattern(nodeStateMessages.offlineWithDetail, { state: '', detail });
   return {
-    news: new RegExp(`^${withImpact(nodeOffline(node), guestsDown).source}`),
+    headline: new RegExp(`^${withImpact(nodeOffline(node), guestsDown).source}`),
     facts: [nodeOffline(node), anyOf(withImpact('', guestsDown), repeatedImpact)],
   };
 }

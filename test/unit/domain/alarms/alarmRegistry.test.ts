@@ -123,7 +123,7 @@ describe('an acknowledgement', () => {
   it('ends with the alarm, so the next outage of the node is unacknowledged', async () => {
     const bench = await lose();
     await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     assert.deepEqual(bench.kept.at(-1), []);
     await bench.change(twoVotes, bench.lost());
     assert.equal(bench.by(), null);
@@ -164,7 +164,7 @@ describe('an acknowledgement', () => {
     assert.equal(bench.alarms()[0]?.acknowledged, null);
     assert.deepEqual(ended, []);
     await bench.change({ acknowledgements: [said] }, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     assert.deepEqual(ended, [{ connectionId: 'c0', cluster: 'prod', alarm: said.alarm, atMs: said.atMs }]);
     bench.close();
   });

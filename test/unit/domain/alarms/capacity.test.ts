@@ -30,7 +30,7 @@ describe('capacity alarms', () => {
     ];
     const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', ties: onLocal }));
     await bench.change({}, { storages, guests });
-    assert.deepEqual(bench.news(), [
+    assert.deepEqual(bench.headlines(), [
       fullStorage(localZfs, '99%', capacityAlarmMessages.guestsAboutToStop({ count: 2 })),
       fullStorage('ceph', '91%', capacityAlarmMessages.writesAtRisk()),
     ]);
@@ -56,7 +56,7 @@ describe('capacity alarms', () => {
       },
     );
     assert.equal(
-      bench.news()[0],
+      bench.headlines()[0],
       fullStorage(localZfs, '91%', capacityAlarmMessages.maxGuestsAtRisk({ count: 2 })),
     );
     assert.match(
@@ -67,9 +67,9 @@ describe('capacity alarms', () => {
       ),
     );
     await bench.change({}, { guests: [guest(105, {})] });
-    assert.equal(bench.news()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
+    assert.equal(bench.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
     await bench.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
-    assert.equal(bench.news()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
+    assert.equal(bench.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
     bench.close();
   });
 
@@ -98,7 +98,7 @@ describe('capacity alarms', () => {
   it('ignore a storage whose usage is not reported', async () => {
     const bench = await openAlarms();
     await bench.change({}, { storages: [buildStorage('nas', { node: null, usedRatio: null })] });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     bench.close();
   });
 
@@ -110,7 +110,7 @@ describe('capacity alarms', () => {
       {},
       { storages: [nas], nodes: [node('pve2', { uptimeS: 60 }), node('pve3', { status: 'unknown' })] },
     );
-    assert.doesNotMatch(bench.news().join(), /nas/);
+    assert.doesNotMatch(bench.headlines().join(), /nas/);
     await bench.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
     await bench.clock.advance(5_000);
     const alarm = bench.alarms().find(({ about }) => about.endsWith('/nas'));

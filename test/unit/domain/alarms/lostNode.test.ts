@@ -27,11 +27,11 @@ const ruleAllowsOnlyPve3 = predictionMessages.ruleAllowsOnly({ rule: 'dongle', n
 describe('offline node alarm', () => {
   it('names the node and its guests, with the same prediction as What If', async () => {
     const bench = await openAlarms({ ...fleet(), rules: [buildNodeRule('dongle', ['pve3'], ['vm:102'])] });
-    assert.deepEqual(bench.news(), [failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' })]);
+    assert.deepEqual(bench.headlines(), [failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' })]);
     const lostMs = bench.clock.now();
     await bench.change(twoVotes, { nodes: [buildLostNode('pve3', lostMs)] });
     const [alarm, ...others] = bench.alarms();
-    assert.deepEqual([bench.news()[0], others], [offlineHeadline('pve3', 3, 1_000), []]);
+    assert.deepEqual([bench.headlines()[0], others], [offlineHeadline('pve3', 3, 1_000), []]);
     assert.equal(
       alarm?.meaning,
       [
@@ -59,7 +59,7 @@ describe('offline node alarm', () => {
         buildGuest(105, { name: 'ci-runner', node: 'pve3', status: 'unknown', haManaged: 'notManaged' }),
       ],
     });
-    assert.deepEqual(bench.news(), [offlineHeadline('pve3', 1, 602_000)]);
+    assert.deepEqual(bench.headlines(), [offlineHeadline('pve3', 1, 602_000)]);
     assert.equal(
       bench.alarms()[0]?.meaning,
       [recoveryMessages.recovered({ count: 2 }), unmanagedStaysDown, nodeAlarmMessages.noMarginLeft()].join(
@@ -67,7 +67,7 @@ describe('offline node alarm', () => {
       ),
     );
     await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     bench.close();
   });
 
@@ -81,7 +81,7 @@ describe('offline node alarm', () => {
         buildResource(103, { node: 'pve1', state: 'started' }),
       ],
     });
-    assert.deepEqual(bench.news(), [offlineHeadline('pve3', 2, 120_000)]);
+    assert.deepEqual(bench.headlines(), [offlineHeadline('pve3', 2, 120_000)]);
     assert.match(
       bench.alarms()[0]?.meaning ?? '',
       inOrder(
@@ -146,7 +146,7 @@ describe('offline node alarm', () => {
       nodes: [buildNode('pve1'), buildLostNode('pve3', Date.UTC(2025, 11, 31), { lastOnlineMs: null })],
       guests: guests.map((guest) => ({ ...guest, status: 'unknown', haManaged: 'notManaged' as const })),
     });
-    assert.deepEqual(bench.news(), [
+    assert.deepEqual(bench.headlines(), [
       headline(
         'pve3',
         nodeAlarmMessages.offlineWithMinimumAge({ age: '1d' }),
@@ -159,7 +159,7 @@ describe('offline node alarm', () => {
   it('is not raised for a drained or rebooting node unless it stays offline', async () => {
     const drained = await openAlarms({ ...fleet(), resources: [] });
     await drained.change({}, { nodes: [buildLostNode('pve3', 1, { haState: 'maintenance' })] });
-    assert.deepEqual(drained.news(), []);
+    assert.deepEqual(drained.headlines(), []);
     drained.close();
     const restarted = await openAlarms();
     await restarted.change({}, { nodes: [buildNode('pve3', { lrm: buildLrm({ state: 'restarting' }) })] });
@@ -170,7 +170,7 @@ describe('offline node alarm', () => {
     );
     await restarted.clock.advance(300_000);
     await restarted.change(twoVotes);
-    assert.equal(restarted.news()[0], offlineHeadline('pve3', 3, 302_000));
+    assert.equal(restarted.headlines()[0], offlineHeadline('pve3', 3, 302_000));
     restarted.close();
   });
 });

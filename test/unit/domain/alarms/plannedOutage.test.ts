@@ -134,7 +134,7 @@ describe('a clean node shutdown', () => {
       {},
       { nodes: [buildNode('pve3', lrm('restarting'))], resources: resources('pve3', 'freeze') },
     );
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     bench.close();
   });
 });

@@ -206,7 +206,7 @@ describe('alarms in the side bar', () => {
       ),
     );
     await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     await bench.clock.advance(120_000);
     assert.match(alarmBrief(bench.model), summaryOf('prod', inOrder(...noData)));
     assert.doesNotMatch(alarmBrief(bench.model), messagePattern(alarmMessages.previousAlarms));

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import { newsText } from '../../../../src/domain/alarms/alarmText.ts';
+import { alarmHeadline } from '../../../../src/domain/alarms/alarmText.ts';
 import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
 import {
   buildCluster,
@@ -54,7 +54,7 @@ export async function openAlarms(
     },
     alarms: () => model.alarms.of(clusterId),
     kinds: () => model.alarms.of(clusterId).map(({ kind }) => kind),
-    news: () => model.alarms.of(clusterId).map((alarm) => newsText(alarm, clock.now())),
+    headlines: () => model.alarms.of(clusterId).map((alarm) => alarmHeadline(alarm, clock.now())),
     close(): void {
       watch.dispose();
       model.dispose();

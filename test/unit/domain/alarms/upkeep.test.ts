@@ -31,13 +31,13 @@ describe('upkeep alarms', () => {
       mayBeFewer: false,
     };
     await bench.change({ failedBackups: [failed] });
-    assert.deepEqual(bench.news(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
+    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
     const [alarm] = bench.alarms();
     assert.deepEqual(alarm?.actions[0]?.action, { kind: 'taskLog', id: alarm?.clusterId, upid: failed.upid });
     await bench.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'VM is locked (snapshot)' }] }],
     });
-    assert.deepEqual(bench.news(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
+    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
     assert.deepEqual(
       bench.alarms()[0]?.guests.map(({ label }) => label),
       ['102 cad-licence'],
@@ -49,9 +49,9 @@ describe('upkeep alarms', () => {
     await bench.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], mayBeFewer: true }],
     });
-    assert.deepEqual(bench.news(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
+    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
     await bench.change({ failedBackups: [{ ...failed, vmid: 105 }] });
-    assert.deepEqual(bench.news(), [
+    assert.deepEqual(bench.headlines(), [
       headline(messages.backupOfGuest({ guest: '105 ci-runner' }), messages.failed()),
     ]);
     assert.deepEqual(bench.alarms()[0]?.actions.at(-1)?.action, {
@@ -60,7 +60,7 @@ describe('upkeep alarms', () => {
       ids: ['guest:c0.prod/105'],
     });
     await bench.change({ failedBackups: null });
-    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.headlines(), []);
     bench.close();
   });
 
@@ -75,7 +75,7 @@ describe('upkeep alarms', () => {
       lastSyncMs: nowMs - (index + 1) * 3_600_000,
     }));
     await bench.change({ failedReplications });
-    assert.deepEqual(bench.news(), [
+    assert.deepEqual(bench.headlines(), [
       headline(
         messages.replication({ node: 'pve2' }),
         messages.failed(),
@@ -99,12 +99,12 @@ describe('upkeep alarms', () => {
     const off = { status: 'stopped', node: 'pve1', haManaged: 'notManaged' } as const;
     const guests = [101, 105, 106].map((vmid) => buildGuest(vmid, { ...off, name: `g${vmid}` }));
     await bench.change({ missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] }, { guests });
-    assert.deepEqual(bench.news().sort(), [
+    assert.deepEqual(bench.headlines().sort(), [
       stoppedUnexpectedly('g105'),
       headline('g106', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
     ]);
     await bench.change({ missedStarts: [106] }, { guests: [buildGuest(106, { ...off, status: 'running' })] });
-    assert.doesNotMatch(bench.news().join(), /g106/);
+    assert.doesNotMatch(bench.headlines().join(), /g106/);
     bench.close();
   });
 
@@ -112,7 +112,7 @@ describe('upkeep alarms', () => {
     const bench = await openAlarms();
     const at = async (leftMs: number): Promise<string[]> => {
       await bench.change({ certificateEndMs: bench.clock.now() + leftMs });
-      return bench.news();
+      return bench.headlines();
     };
     assert.deepEqual(await at(15 * day), []);
     assert.deepEqual(await at(10 * day), [
@@ -143,7 +143,7 @@ describe('upkeep alarms', () => {
       guest.vmid === 105 ? { ...guest, name: 'ci-runner', haManaged: 'notManaged' as const } : guest,
     );
     await bench.change({ unaskedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
-    assert.ok(bench.news().includes(stoppedUnexpectedly('ci-runner')), bench.news().join());
+    assert.ok(bench.headlines().includes(stoppedUnexpectedly('ci-runner')), bench.headlines().join());
     bench.close();
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { RequestNews } from '../../../../src/ui/approvals/requestNews.ts';
+import { RequestNotifier } from '../../../../src/ui/approvals/requestNews.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -12,14 +12,14 @@ const guest = vmOnCluster('prod', 105, 'db-01');
 
 describe('notifications for approval requests', () => {
   let isOn: boolean;
-  let news: RequestNews;
+  let notifier: RequestNotifier;
   const check = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
-    news.check([pictureWith({ requests, me })]);
+    notifier.check([pictureWith({ requests, me })]);
   const asMira = meWith({ actor: 'mira' });
 
   beforeEach(() => {
     isOn = true;
-    news = new RequestNews({ isOn: () => isOn });
+    notifier = new RequestNotifier({ isOn: () => isOn });
   });
 
   it('announce a new request once, with a button that opens it', () => {
@@ -42,7 +42,7 @@ describe('notifications for approval requests', () => {
 
   it("use the cluster's display name", () => {
     const marked = (requests: readonly DeletionRequest[], me: Me) =>
-      news.check([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
+      notifier.check([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
     marked([], meWith());
     const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
     assert.match(

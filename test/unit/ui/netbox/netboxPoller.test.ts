@@ -84,11 +84,11 @@ describe('NetBoxPoller', () => {
     assert.equal(server.times('objects'), 3);
   });
 
-  const news: [string, NetBoxState][] = [
+  const stateChanges: [string, NetBoxState][] = [
     ['a plugin job has written to NetBox', stateOf({ pluginWroteAtMs: 1 })],
     ['the NetBox URL changes', stateOf({ url: 'https://other.example.net' })],
   ];
-  for (const [when, state] of news)
+  for (const [when, state] of stateChanges)
     it(`discards the comparison and reloads the objects when ${when}`, async () => {
       await poller.refresh();
       await poller.compare('api');

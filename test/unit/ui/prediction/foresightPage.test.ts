@@ -39,9 +39,9 @@ describe('the prediction page', () => {
 
   it('toggles failed nodes and updates its key', () => {
     const page = open('failure');
-    let news = 0;
+    let changes = 0;
     page.onDidChange(() => {
-      news += 1;
+      changes += 1;
     });
     void choose(page, 'pve2');
     assert.equal(page.about, '["cluster:demo.prod",["pve1","pve2"],"failure"]');
@@ -51,7 +51,7 @@ describe('the prediction page', () => {
     );
     void choose(page, 'pve1');
     assert.equal(page.build(0).subtitle, failureSubtitle('pve2', 1));
-    assert.equal(news, 2);
+    assert.equal(changes, 2);
     page.dispose();
   });
 
@@ -67,16 +67,16 @@ describe('the prediction page', () => {
 
   it('refreshes once after a burst of changes to its cluster', async () => {
     const page = open('failure');
-    let news = 0;
+    let changes = 0;
     page.onDidChange(() => {
-      news += 1;
+      changes += 1;
     });
     for (const online of [false, true, false]) {
       only(bench).change({ nodes: [buildNode('pve3', { online })] });
       await bench.clock.advance(300);
     }
     await bench.clock.advance(1_000);
-    assert.equal(news, 1);
+    assert.equal(changes, 1);
     page.dispose();
   });
 
