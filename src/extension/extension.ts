@@ -9,7 +9,7 @@ import { FindingsFeature } from './findings/findingsFeature.ts';
 import { SurvivalFeature } from './foresight/survivalFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
 import { NetBoxFeature } from './inventory/netboxFeature.ts';
-import { NoticeFeature } from './notices/noticeFeature.ts';
+import { NotificationFeature } from './notices/noticeFeature.ts';
 import { createServices, type Services } from './services.ts';
 import { SettingProblems } from './settings/settingProblems.ts';
 import { keepAcknowledgements } from './status/keptAcknowledgements.ts';
@@ -56,7 +56,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const write = owned.add(new WriteFeature(services));
   const netbox = owned.add(new NetBoxFeature(services));
   owned.add(new SurvivalFeature(services));
-  owned.add(new NoticeFeature(services, (clusterId) => isWatching(pages, clusterId)));
+  owned.add(new NotificationFeature(services, (clusterId) => isWatching(pages, clusterId)));
   owned.add(new FindingsFeature(services));
   owned.add(registerCommands(services, { pages, treeView, intent, write, netbox }));
   const problems = new SettingProblems(services.logger);

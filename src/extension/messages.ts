@@ -57,7 +57,7 @@ export async function showModal<Button extends string>(
 }
 
 /** Runs a task with a progress notification. */
-export function withNotice<T>(
+export function withProgressNotification<T>(
   title: string,
   task: (
     report: (message: string, increment?: number) => void,

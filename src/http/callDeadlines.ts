@@ -5,7 +5,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 const checkIntervalMs = 100;
 
 /** A check that is later than this counts as a stall. Smaller delays are normal in a busy process. Milliseconds. */
-const noticedMs = 50;
+const stallThresholdMs = 50;
 
 /** Minimum time to read a pending response after a stall, in milliseconds. */
 const catchUpMs = 250;
@@ -79,6 +79,6 @@ export class CallDeadlines {
   /** Returns the total stall time, including a stall that may have just ended. */
   #totalMs(): number {
     const lateMs = this.#clock.monotonicMs() - this.#checkedAtMs - checkIntervalMs;
-    return this.#stoodStillMs + (lateMs > noticedMs ? lateMs : 0);
+    return this.#stoodStillMs + (lateMs > stallThresholdMs ? lateMs : 0);
   }
 }

@@ -145,9 +145,9 @@ describe('the demo in a workbench', function () {
   it('explains that it has no Proxmox web interface and no certificate to review', async () => {
     await workbench.runCommand('Proxbox: Open in Proxmox');
     await workbench.choose(/pve1/, 'pve1');
-    await workbench.notice(messagePattern(editorCommandMessages.simulatedHasNoProxmox));
+    await workbench.waitForNotification(messagePattern(editorCommandMessages.simulatedHasNoProxmox));
     await workbench.runCommand('Proxbox: Review Certificate…');
-    await workbench.notice(messagePattern(connectionSetupMessages.notApplicable));
+    await workbench.waitForNotification(messagePattern(connectionSetupMessages.notApplicable));
   });
 
   it('is shared with a second browser tab', async () => {

@@ -90,7 +90,7 @@ describe('changing guests with two-person approval', function () {
   };
   const choose = (label: RegExp, filter?: string): Promise<void> => workbench.choose(label, filter);
   const type = (title: RegExp, text: string): Promise<void> => workbench.answerBox(title, text);
-  const notice = (expected: RegExp): Promise<void> => workbench.notice(expected);
+  const notice = (expected: RegExp): Promise<void> => workbench.waitForNotification(expected);
   const approvals = () => workbench.tree('Approvals');
   const planFrame = () =>
     workbench.webviewFrame(`${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`);

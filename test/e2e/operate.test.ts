@@ -105,7 +105,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.choose(label, filter);
   };
   const expectNotification = (expected: RegExp, withinMs?: number): Promise<void> =>
-    workbench.notice(expected, withinMs);
+    workbench.waitForNotification(expected, withinMs);
   const expectState = async (row: string, state: string): Promise<void> => {
     await clusters().waitForRow(row, ({ description }) => description.includes(state));
   };

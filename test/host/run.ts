@@ -13,10 +13,10 @@ import {
   startEditorServer,
   writeSettings,
 } from '../../scripts/lib/editorServer.ts';
-import { noticeKinds } from '../../src/domain/alarms/alarmKinds.ts';
+import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
 
 /** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
-const noNotices = Object.fromEntries(noticeKinds.map((kind) => [`proxbox.notifications.${kind}`, false]));
+const notificationsOff = Object.fromEntries(notificationKinds.map((kind) => [`proxbox.notifications.${kind}`, false]));
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
 
@@ -119,7 +119,7 @@ async function main(): Promise<number> {
   mkdirSync(path.join(workDir, 'workspace'));
   const dataDir = path.join(workDir, 'data');
   writeSettings(dataDir, 'User', calmSettings);
-  writeSettings(dataDir, 'Machine', noNotices);
+  writeSettings(dataDir, 'Machine', notificationsOff);
   server = await startEditorServer({
     host,
     dataDir,

@@ -11,7 +11,7 @@ import { access, answering, eventually, setConnections } from './support/access.
 
 describe('invalid settings in a real extension host', () => {
   let parts: TestAccess;
-  const notices: string[] = [];
+  const warnings: string[] = [];
 
   /** Sets the connection list and waits until the extension has read it. */
   async function take(list: unknown): Promise<void> {
@@ -23,7 +23,7 @@ describe('invalid settings in a real extension host', () => {
     });
     await answering(
       'showWarningMessage',
-      (text) => void notices.push(String(text)),
+      (text) => void warnings.push(String(text)),
       async () => {
         await setConnections(list);
         await changed;
@@ -36,14 +36,14 @@ describe('invalid settings in a real extension host', () => {
   before(async () => {
     parts = await access();
   });
-  beforeEach(() => notices.splice(0));
+  beforeEach(() => warnings.splice(0));
   after(() => setConnections(undefined));
 
   it('a string instead of a list connects nothing and shows a warning', async () => {
     await take('everything');
     assert.deepEqual(ids(), []);
-    assert.equal(notices.length, 1);
-    assert.equal(notices[0], settingMessages.invalidList({ reason: settingMessages.notAList() }));
+    assert.equal(warnings.length, 1);
+    assert.equal(warnings[0], settingMessages.invalidList({ reason: settingMessages.notAList() }));
   });
 
   it('invalid entries are skipped, with one warning that names the first', async () => {
@@ -59,9 +59,9 @@ describe('invalid settings in a real extension host', () => {
       off('also-good'),
     ]);
     assert.deepEqual(ids(), ['good', 'also-good']);
-    assert.equal(notices.length, 1);
+    assert.equal(warnings.length, 1);
     assert.match(
-      notices[0] ?? '',
+      warnings[0] ?? '',
       inOrder(
         messagePattern(settingMessages.invalidConnection, { name: '#2' }),
         settingMessages.moreProblems({ count: 6 }),
@@ -71,15 +71,15 @@ describe('invalid settings in a real extension host', () => {
 
   it('the same errors are not reported twice', async () => {
     await take([off('good'), 'text']);
-    assert.equal(notices.length, 1);
+    assert.equal(warnings.length, 1);
     await take([{ ...off('good'), name: 'Renamed' }, 'text']);
-    assert.equal(notices.length, 1);
+    assert.equal(warnings.length, 1);
   });
 
   it('control characters in a name are removed from the warning', async () => {
     await take([{ id: 'evil\u0000\u202e\n<img src=x>', name: 'x', kind: 'demo' }]);
-    assert.equal(notices.length, 1);
-    assert.doesNotMatch(notices[0] ?? '', /[\p{Cc}\u202e]/u);
+    assert.equal(warnings.length, 1);
+    assert.doesNotMatch(warnings[0] ?? '', /[\p{Cc}\u202e]/u);
   });
 
   it('ten thousand entries are cut off at the limit without delay', async () => {
@@ -91,7 +91,7 @@ describe('invalid settings in a real extension host', () => {
     const list = Array.from({ length: 10_000 }, (_, index) => off(`c${index}`));
     await answering(
       'showWarningMessage',
-      (text) => void notices.push(String(text)),
+      (text) => void warnings.push(String(text)),
       async () => {
         writeFileSync(file, JSON.stringify({ ...settings, 'proxbox.connections': list }));
         await eventually('the list to be applied', () => (ids().length > 0 ? true : undefined));
@@ -99,7 +99,7 @@ describe('invalid settings in a real extension host', () => {
     );
     assert.equal(ids().length, maxConnections);
     assert.match(
-      notices[0] ?? '',
+      warnings[0] ?? '',
       messagePattern(settingMessages.tooManyConnections, { max: 100, ignored: 9900 }),
     );
     writeFileSync(file, JSON.stringify(settings));

@@ -1,5 +1,5 @@
 /** Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. */
-export const noticeKinds = [
+export const notificationKinds = [
   'quorum',
   'margin',
   'quorumDevice',
@@ -13,11 +13,11 @@ export const noticeKinds = [
   'deletion',
   'start',
 ] as const;
-export type NoticeKind = (typeof noticeKinds)[number];
+export type NotificationKind = (typeof notificationKinds)[number];
 
 /** When a notification is shown. */
 export interface NotificationRule {
-  readonly kind: NoticeKind;
+  readonly kind: NotificationKind;
   /** How long the condition must last first. */
   readonly settleMs: number;
 }

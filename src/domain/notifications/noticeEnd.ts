@@ -1,5 +1,5 @@
 import { type Clock, delay } from '../../base/clock.ts';
-import type { Notice } from './noticeKinds.ts';
+import type { Notification } from './noticeKinds.ts';
 
 /** How long the user gets to read a notification. The alarm remains in the tree and the status bar after that. */
 const readingMs = 30_000;
@@ -10,8 +10,8 @@ const pollMs = 1_000;
  *
  * @param isSomebodyThere returns whether the user is active in the window.
  */
-export async function noticeEnd(
-  { holds }: Pick<Notice, 'holds'>,
+export async function waitForDismissal(
+  { holds }: Pick<Notification, 'holds'>,
   clock: Clock,
   isSomebodyThere: () => boolean,
 ): Promise<void> {

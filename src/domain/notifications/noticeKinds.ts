@@ -1,7 +1,7 @@
 import {
   alarmKinds,
   isNotified,
-  type NoticeKind,
+  type NotificationKind,
   type NotificationRule,
   type NotifiedAlarmKind,
   notificationOf,
@@ -43,8 +43,8 @@ function isFollowUp(transition: TransitionName): transition is FollowUp {
 export const quietMs = 10 * 60_000;
 
 /** The notification settings. They are read each time they are needed, so changes apply immediately. */
-export interface NoticeSettings {
-  readonly isOn: (kind: NoticeKind) => boolean;
+export interface NotificationSettings {
+  readonly isOn: (kind: NotificationKind) => boolean;
   /** How long a resource must be in recovery before it counts as stuck. */
   readonly stuckAfterMs: number;
   /** How long HA must be disarmed before a reminder is shown. */
@@ -52,19 +52,19 @@ export interface NoticeSettings {
 }
 
 /** A notification button that runs one of the extension's commands. */
-export interface NoticeButton {
+export interface NotificationButton {
   readonly label: string;
   readonly command: string;
   readonly argument: string | TaskAddress;
 }
 
 /** A notification that is ready to be shown. */
-export interface Notice {
-  readonly kind: NoticeKind;
+export interface Notification {
+  readonly kind: NotificationKind;
   readonly transition: TransitionName | 'deletion' | 'start';
   /** The event and the next step. Names in it cannot form links. */
   readonly text: string;
-  readonly buttons: readonly NoticeButton[];
+  readonly buttons: readonly NotificationButton[];
   /** Returns whether the notification still applies and no visible page shows the same alarm. */
   readonly holds: () => boolean;
 }

@@ -1,6 +1,6 @@
 import type { Alarm } from '../alarms/alarm.ts';
 import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
-import type { TransitionName, NoticeSettings } from './noticeKinds.ts';
+import type { TransitionName, NotificationSettings } from './noticeKinds.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
 export interface Sign {
@@ -13,7 +13,7 @@ export interface Sign {
 /** Returns the conditions among a cluster's alarms that can cause a notification. Acknowledged alarms cause none. */
 export function signsOf(
   alarms: readonly Alarm[],
-  settings: Pick<NoticeSettings, 'stuckAfterMs' | 'disarmReminderMs'>,
+  settings: Pick<NotificationSettings, 'stuckAfterMs' | 'disarmReminderMs'>,
   nowMs: number,
 ): Sign[] {
   return alarms.flatMap((alarm): Sign[] => {

@@ -7,21 +7,21 @@ import {
   type TransitionName,
   transitionNames,
   transitionRule,
-  type Notice,
-  type NoticeSettings,
+  type Notification,
+  type NotificationSettings,
   quietMs,
 } from './noticeKinds.ts';
 import { signsOf } from './noticeSigns.ts';
-import { type NoticeSubject, noticeButtons, noticeText } from './noticeWords.ts';
+import { type NotificationContent, notificationButtons, notificationText } from './noticeWords.ts';
 import { isSameCluster } from './sameCluster.ts';
 
-export interface NoticeWatchOptions {
+export interface NotificationMonitorOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
-  readonly settings: NoticeSettings;
+  readonly settings: NotificationSettings;
   /** Returns whether the cluster's page is visible, in which case no notification is needed. */
   readonly isWatched: (clusterId: string) => boolean;
-  readonly tell: (notice: Notice) => void;
+  readonly tell: (notification: Notification) => void;
 }
 
 /** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
@@ -38,15 +38,15 @@ interface Reported {
  * Emits notifications when alarms start and when quorum is regained, for all clusters of a model. It does not request
  * any data itself, so it sees only the clusters that are being polled.
  */
-export class NoticeWatch implements Disposable {
-  readonly #options: NoticeWatchOptions;
+export class NotificationMonitor implements Disposable {
+  readonly #options: NotificationMonitorOptions;
   readonly #clusters = new Map<string, ClusterTransitions>();
   readonly #subscription: Disposable;
   readonly #passed: PassedTime;
   #reported: Reported[] = [];
   #timer: Disposable | null = null;
 
-  constructor(options: NoticeWatchOptions) {
+  constructor(options: NotificationMonitorOptions) {
     this.#options = options;
     this.#passed = new PassedTime(options.clock);
     this.#subscription = options.model.onDidChange((change) => this.#modelChanged(change));
@@ -202,7 +202,7 @@ export class NoticeWatch implements Disposable {
   }
 
   /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
-  #tell(transition: TransitionName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
+  #tell(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
     const { model, entries, transitions } = subject;
     const isAsReported = ({ alarm, cell }: DueTransition): boolean =>
@@ -210,8 +210,8 @@ export class NoticeWatch implements Disposable {
     this.#options.tell({
       kind: transitionRule(transition).kind,
       transition,
-      text: noticeText(transition, subject),
-      buttons: noticeButtons(subject),
+      text: notificationText(transition, subject),
+      buttons: notificationButtons(subject),
       holds: () =>
         entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
         [...transitions, ...alsoTold].some(isAsReported),

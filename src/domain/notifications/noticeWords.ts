@@ -8,11 +8,11 @@ import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAt } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
 import type { DueTransition } from './clusterEdges.ts';
-import type { TransitionName, NoticeButton } from './noticeKinds.ts';
+import type { TransitionName, NotificationButton } from './noticeKinds.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
 
 /** Transitions of one kind that share a notification. */
-export interface NoticeSubject {
+export interface NotificationContent {
   readonly model: FleetModel;
   /** The affected clusters, sorted by name. */
   readonly entries: readonly ClusterEntry[];
@@ -24,11 +24,11 @@ export interface NoticeSubject {
 const maxNames = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
-export function noticeText(transition: TransitionName, subject: NoticeSubject): string {
+export function notificationText(transition: TransitionName, subject: NotificationContent): string {
   return linkFree(sentencesOf(transition, subject)).trimEnd();
 }
 
-function sentencesOf(transition: TransitionName, subject: NoticeSubject): string {
+function sentencesOf(transition: TransitionName, subject: NotificationContent): string {
   const { model, entries, transitions, nowMs } = subject;
   const cluster = listText(entries.map((entry) => clusterDisplayName(model, entry)));
   const [first, ...rest] = transitions;
@@ -85,7 +85,7 @@ function meaningOf(transitions: readonly DueTransition[]): string {
   return [...new Set(reported.map(({ alarm }) => alarm.meaning))].join(' ');
 }
 
-function regainedText(cluster: string, { entries }: NoticeSubject, { cell }: DueTransition): string {
+function regainedText(cluster: string, { entries }: NotificationContent, { cell }: DueTransition): string {
   const { votes = null, expectedVotes: expected = null, margin = null } = entries[0]?.record.quorum ?? {};
   const regained =
     votes === null || expected === null
@@ -108,9 +108,9 @@ function listText(names: readonly string[]): string {
  * Returns the buttons of a notification: the cluster's HA status, and an action if it covers a single alarm. The
  * caller adds the mute button.
  */
-export function noticeButtons({ model, entries, transitions }: NoticeSubject): readonly NoticeButton[] {
+export function notificationButtons({ model, entries, transitions }: NotificationContent): readonly NotificationButton[] {
   const [entry] = entries;
-  const status: readonly NoticeButton[] =
+  const status: readonly NotificationButton[] =
     entry === undefined
       ? []
       : [{ label: messages.openHaStatus(), command: 'proxbox.cluster.openHaStatus', argument: entry.id }];
@@ -127,7 +127,7 @@ export function noticeButtons({ model, entries, transitions }: NoticeSubject): r
   return rest.length === 0 || first.transition === 'unreachable' ? [...status, ...help.slice(0, 1)] : status;
 }
 
-function buttonOf(label: string, action: PageAction): NoticeButton[] {
+function buttonOf(label: string, action: PageAction): NotificationButton[] {
   if (action.kind === 'whatIf') return [{ label, command: 'proxbox.cluster.whatIf', argument: action.id }];
   if (action.kind === 'open' && action.id.startsWith('storage:'))
     return [{ label, command: 'proxbox.cluster.capacity', argument: action.id }];

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
-import type { Notice, NoticeSettings } from './noticeKinds.ts';
+import type { Notification, NotificationSettings } from './noticeKinds.ts';
 import { linkFree } from './noticeWords.ts';
 import { notificationMessages } from './notificationMessages.ts';
 import { headlineWithCluster } from './placedNews.ts';
@@ -14,9 +14,9 @@ const maxNames = 3;
 export interface StartSummaryOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
-  readonly settings: Pick<NoticeSettings, 'isOn'>;
+  readonly settings: Pick<NotificationSettings, 'isOn'>;
   readonly isWatched: (clusterId: string) => boolean;
-  readonly tell: (notice: Notice) => void;
+  readonly tell: (notification: Notification) => void;
 }
 
 /**

@@ -189,7 +189,7 @@ export class FleetStore {
   noteServerTime(serverTimeMs: number, nowMs: number): void {
     const before = this.#clockOffsetMs;
     this.#clockOffsetMs = nowMs - serverTimeMs;
-    if (Math.abs(this.#clockOffsetMs - before) < noticedOffsetMs) return;
+    if (Math.abs(this.#clockOffsetMs - before) < offsetToleranceMs) return;
     // All elapsed times are affected.
     this.#changed.fire({ changed: new Set(this.#maps.clusters.keys()), removed: noIds });
   }
@@ -292,7 +292,7 @@ export class FleetStore {
 
 const noIds: ReadonlySet<string> = new Set();
 /** Smaller changes of the clock offset are caused by latency and do not trigger an event. */
-const noticedOffsetMs = 1_000;
+const offsetToleranceMs = 1_000;
 const memberLists = [
   'nodes',
   'groups',

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showInfo, withNotice } from '../messages.ts';
+import { showInfo, withProgressNotification } from '../messages.ts';
 import { editorCommandMessages } from './editorCommandMessages.ts';
 
 /** Saves exported data to a file that the user chooses. */
@@ -33,7 +33,7 @@ export async function saveExport({
   if (target === undefined) return;
   const ending = target.path.toLowerCase();
   const format = ending.endsWith('.csv') || (isCsvFirst && !ending.endsWith('.json')) ? 'csv' : 'json';
-  const text = await withNotice(progressTitle, () => read(format));
+  const text = await withProgressNotification(progressTitle, () => read(format));
   await vscode.workspace.fs.writeFile(target, new TextEncoder().encode(text));
   const open = extensionMessages.open();
   const answer = await showInfo(savedMessage(target.path.split('/').at(-1) ?? ''), open);

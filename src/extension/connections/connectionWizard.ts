@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showModal, withNotice } from '../messages.ts';
+import { showModal, withProgressNotification } from '../messages.ts';
 import type { ConnectionSecret, SecretReading } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
@@ -242,7 +242,7 @@ async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promi
     read: (): Promise<SecretReading> =>
       secret === null ? options.storedSecret() : Promise.resolve({ state: 'found', secret }),
   };
-  return withNotice(
+  return withProgressNotification(
     draft.kind === 'demo' ? connectionSetupMessages.startingDemo() : connectionSetupMessages.testing(),
     (_report, token) => {
       const abort = new AbortController();

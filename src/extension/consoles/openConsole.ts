@@ -7,7 +7,7 @@ import { OperatorError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showWarning, withNotice } from '../messages.ts';
+import { showWarning, withProgressNotification } from '../messages.ts';
 import type { Services } from '../services.ts';
 import type { OpenConsole } from './consoleHost.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
@@ -45,7 +45,7 @@ export async function openConsole(
     );
   const host = hostOf(services, subject, display);
   try {
-    const console = await withNotice(consoleTabMessages.openingNamed({ name: subject.title }), () =>
+    const console = await withProgressNotification(consoleTabMessages.openingNamed({ name: subject.title }), () =>
       host.open(),
     );
     if (console.display === 'screen') openScreen(services, host, console);

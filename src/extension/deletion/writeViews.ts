@@ -7,8 +7,8 @@ import { activityRows } from '../../ui/activity/activityRows.ts';
 import { badgeText, decisionsWaiting, deletionRows } from '../../ui/approvals/deletionRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNews.ts';
 import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
-import { noticeSettings } from '../notices/noticeSettings.ts';
-import { showNotice } from '../notices/showNotice.ts';
+import { notificationSettings } from '../notices/noticeSettings.ts';
+import { showNotification } from '../notices/showNotice.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
 import { ComparedRequests } from './comparedRequests.ts';
@@ -21,7 +21,7 @@ export class WriteViews implements Disposable {
   readonly deletions: ListView;
   readonly activity: ListView;
   readonly #owned = new DisposableStore();
-  readonly #requestNotifier = new RequestNotifier(noticeSettings);
+  readonly #requestNotifier = new RequestNotifier(notificationSettings);
 
   constructor(services: Services) {
     this.services = services;
@@ -89,7 +89,7 @@ export class WriteViews implements Disposable {
     for (const picture of pictures) this.services.model.setRights(picture.connectionId, picture);
     this.deletions.refresh();
     this.activity.refresh();
-    for (const notice of this.#requestNotifier.check(pictures)) void showNotice(this.services.logger, notice);
+    for (const notification of this.#requestNotifier.check(pictures)) void showNotification(this.services.logger, notification);
     const value = decisionsWaiting(pictures);
     this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
     const isOffered = pictures.some((picture) => picture.isOffered === true);

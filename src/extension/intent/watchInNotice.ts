@@ -5,7 +5,7 @@ import { formatDuration } from '../../base/format.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { longWatchButtons, longWatchSentence, watchLimitMs, watchLong } from '../../ui/changes/longWatch.ts';
 import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
-import { showWarning, withNotice } from '../messages.ts';
+import { showWarning, withProgressNotification } from '../messages.ts';
 
 /** Shows a progress notification for a long-running task. */
 
@@ -27,14 +27,14 @@ export interface WatchedWork {
  * Shows a progress notification until the task finishes. After two minutes, asks whether to keep waiting, stop
  * watching or open the task log.
  */
-export function watchInNotice(title: string, work: WatchedWork): Promise<'ended' | 'stopped'> {
+export function watchWithProgress(title: string, work: WatchedWork): Promise<'ended' | 'stopped'> {
   const { who, ended, task, progress } = work;
   return watchLong({
     clock: systemClock,
     limitMs: watchLimitMs,
     ended,
     show: (until) =>
-      withNotice(
+      withProgressNotification(
         title,
         async (report, token) => {
           let reported = 0;

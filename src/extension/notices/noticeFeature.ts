@@ -1,14 +1,14 @@
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { Notice } from '../../domain/notifications/noticeKinds.ts';
+import type { Notification } from '../../domain/notifications/noticeKinds.ts';
 import type { Services } from '../services.ts';
-import { showNotice } from './showNotice.ts';
+import { showNotification } from './showNotice.ts';
 
 /**
  * Shows notifications for new alarms. It does not request data itself: the status bar item keeps all clusters polled,
  * and without it only visible views and pages do.
  */
-export class NoticeFeature implements Disposable {
+export class NotificationFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
 
@@ -31,7 +31,7 @@ export class NoticeFeature implements Disposable {
   }
 
   async #watch(isWatched: (clusterId: string) => boolean): Promise<void> {
-    const [{ NoticeWatch }, { tellAtStart }, { noticeSettings }] = await Promise.all([
+    const [{ NoticeWatch }, { tellAtStart }, { noticeSettings: notificationSettings }] = await Promise.all([
       import('../../domain/notifications/noticeWatch.ts'),
       import('../../domain/notifications/startSummary.ts'),
       import('./noticeSettings.ts'),
@@ -39,9 +39,9 @@ export class NoticeFeature implements Disposable {
     const options = {
       model: this.#services.model,
       clock: systemClock,
-      settings: noticeSettings,
+      settings: notificationSettings,
       isWatched,
-      tell: (notice: Notice) => void showNotice(this.#services.logger, notice),
+      tell: (notification: Notification) => void showNotification(this.#services.logger, notification),
     };
     const watch = this.#owned.add(new NoticeWatch(options));
     this.#owned.add(tellAtStart({ ...options, isWatched: (id) => isWatched(id) || watch.hasReported(id) }));

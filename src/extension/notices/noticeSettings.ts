@@ -1,11 +1,11 @@
-import type { NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
+import type { NotificationSettings } from '../../domain/notifications/noticeKinds.ts';
 import { disarmedLimitMs } from '../settings/disarmedSetting.ts';
 import { userValue } from '../settings/userValue.ts';
 
 const minuteMs = 60_000;
 
 /** The notification settings, read on each access. Invalid values fall back to the default. */
-export const noticeSettings: NoticeSettings = {
+export const notificationSettings: NotificationSettings = {
   isOn: (kind) => userValue(`notifications.${kind}`) !== false,
   get stuckAfterMs() {
     return minutes('stuckAfterMinutes', 3) * minuteMs;

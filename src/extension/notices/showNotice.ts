@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { noticeEnd } from '../../domain/notifications/noticeEnd.ts';
-import type { Notice } from '../../domain/notifications/noticeKinds.ts';
+import { waitForDismissal } from '../../domain/notifications/noticeEnd.ts';
+import type { Notification } from '../../domain/notifications/noticeKinds.ts';
 import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { showUntil } from '../messages.ts';
@@ -11,8 +11,8 @@ import { showUntil } from '../messages.ts';
  * Shows a notification until its condition ends or the user has had time to read it. It uses a progress notification,
  * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
  */
-export async function showNotice(logger: Logger, notice: Notice): Promise<void> {
-  const { transition: edge, kind, text, buttons } = notice;
+export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
+  const { transition: edge, kind, text, buttons } = notification;
   logger.info('Notification', { edge, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
@@ -26,7 +26,7 @@ export async function showNotice(logger: Logger, notice: Notice): Promise<void> 
     await showUntil(
       text,
       links,
-      noticeEnd(notice, systemClock, () => vscode.window.state.active),
+      waitForDismissal(notification, systemClock, () => vscode.window.state.active),
     );
   } catch (error) {
     logger.error('Failed to show a notification', { error });

@@ -69,7 +69,7 @@ class LiveBehaviour implements WorldBehaviour {
   step(nowMs: number): void {
     for (const node of this.#cluster.nodes.values()) {
       this.#finishBoot(node, nowMs);
-      this.#noticeMembership(node, nowMs);
+      this.#updateMembership(node, nowMs);
     }
     this.#cluster.quorate = isMainPartitionQuorate(this.#cluster);
     for (const node of this.#cluster.nodes.values()) {
@@ -263,7 +263,7 @@ class LiveBehaviour implements WorldBehaviour {
     node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
     node.nextStatsAtMs = nowMs;
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
-    this.#noticeMembership(node, nowMs);
+    this.#updateMembership(node, nowMs);
     this.#ha.onNodeBooted(node);
     if (!node.member) return;
     for (const guest of this.#guestsOn(node)) {
@@ -277,7 +277,7 @@ class LiveBehaviour implements WorldBehaviour {
     return resource !== undefined && resource.state !== 'ignored';
   }
 
-  #noticeMembership(node: NodeWorld, nowMs: number): void {
+  #updateMembership(node: NodeWorld, nowMs: number): void {
     const reachable = node.power === 'on' && (!node.isolated || this.#cluster.standalone);
     if (reachable) {
       node.lostAtMs = null;

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
-import type { Notice, NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
+import type { Notification, NotificationSettings } from '../../domain/notifications/noticeKinds.ts';
 import { linkFree } from '../../domain/notifications/noticeWords.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { DeskPicture } from '../changes/changesPoller.ts';
@@ -23,20 +23,20 @@ interface Seen {
  * first check, or after the identity changes, appear only in the badge.
  */
 export class RequestNotifier {
-  readonly #settings: Pick<NoticeSettings, 'isOn'>;
+  readonly #settings: Pick<NotificationSettings, 'isOn'>;
   readonly #seen = new Map<string, Seen>();
 
-  constructor(settings: Pick<NoticeSettings, 'isOn'>) {
+  constructor(settings: Pick<NotificationSettings, 'isOn'>) {
     this.#settings = settings;
   }
 
   /** Returns the notifications for everything that has changed since the previous check. */
-  check(pictures: readonly DeskPicture[]): Notice[] {
+  check(pictures: readonly DeskPicture[]): Notification[] {
     const notifications = pictures.flatMap((picture) => this.#notificationsFor(picture));
     return this.#settings.isOn('deletion') ? notifications : [];
   }
 
-  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notice[] {
+  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notification[] {
     if (me === null || readAtMs === null) return [];
     const before = this.#seen.get(connectionId);
     this.#seen.set(connectionId, {
@@ -44,7 +44,7 @@ export class RequestNotifier {
       states: new Map(requests.map(({ id, state }) => [id, state])),
     });
     if (before === undefined || before.actor !== me.actor) return [];
-    const tell = (text: string, request: DeletionRequest): Notice => ({
+    const tell = (text: string, request: DeletionRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
       text: linkFree(text),

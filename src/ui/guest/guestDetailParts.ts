@@ -23,13 +23,13 @@ export const ofProxmox = { connectionName: '', clusterName: '' };
 /** Returns the load over a timeframe, in local time. */
 export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): GuestPageModel['load'] {
   const { detail, reading, entry, model } = facts;
-  if (detail === null) return { timeframe, points: [], notice: absentNotice(reading) };
+  if (detail === null) return { timeframe, points: [], notice: loadingNotice(reading) };
   const cachedAtMs = cachedAt(reading, 'load');
   if (detail.loadTimeframe !== timeframe)
     return { timeframe, points: [], notice: guestPageMessages.loadingTimeframe({ timeframe }) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
-  if (detail.loadError !== null) return { timeframe, points, notice: partNotice(detail.loadError, cachedAtMs) };
+  if (detail.loadError !== null) return { timeframe, points, notice: errorNotice(detail.loadError, cachedAtMs) };
   if (detail.guest === null) return { timeframe, points, notice: whyNotListed(entry) };
   return {
     timeframe,
@@ -41,13 +41,13 @@ export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): 
 /** Returns the snapshots, newest first, in local time. */
 export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snapshots'] {
   const { detail, reading, entry, model } = facts;
-  if (detail === null) return { rows: [], notice: absentNotice(reading) };
+  if (detail === null) return { rows: [], notice: loadingNotice(reading) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const rows = [...(detail.snapshots ?? [])]
     .reverse()
     .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
   const cachedAtMs = cachedAt(reading, 'snapshots');
-  if (detail.snapshotsError !== null) return { rows, notice: partNotice(detail.snapshotsError, cachedAtMs) };
+  if (detail.snapshotsError !== null) return { rows, notice: errorNotice(detail.snapshotsError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   if (detail.snapshots === null) return { rows, notice: guestPageMessages.snapshotsNotReported() };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noSnapshots() : ageNotice(cachedAtMs) };
@@ -56,13 +56,13 @@ export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snaps
 /** Returns the recent tasks, newest first. */
 export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
   const { detail, reading, entry, model } = facts;
-  if (detail === null) return { rows: [], notice: absentNotice(reading) };
+  if (detail === null) return { rows: [], notice: loadingNotice(reading) };
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const rows = [...detail.tasks]
     .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
     .map((task) => taskRow(task, clockOffsetMs, entry?.id ?? null));
   const cachedAtMs = cachedAt(reading, 'tasks');
-  if (detail.tasksError !== null) return { rows, notice: partNotice(detail.tasksError, cachedAtMs) };
+  if (detail.tasksError !== null) return { rows, notice: errorNotice(detail.tasksError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   // Without this privilege, Proxmox lists only the token's own tasks.
   const hidden = entry === undefined ? null : whyHidden(entry.record, 'load');
@@ -74,7 +74,7 @@ export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
 /** Returns the configuration sections and the pending changes. */
 export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config'] {
   const { detail, reading, guest, entry } = facts;
-  if (detail === null) return { sections: [], pending: [], notice: absentNotice(reading) };
+  if (detail === null) return { sections: [], pending: [], notice: loadingNotice(reading) };
   const sections = detail.config === null ? [] : configSections(detail.config, guest?.kind ?? 'unknown');
   const pending = (detail.pending ?? []).map(({ key, now, next }) => ({
     key: plainText(key, 60),
@@ -82,7 +82,7 @@ export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config']
   }));
   const cachedAtMs = cachedAt(reading, 'config');
   if (detail.configError !== null)
-    return { sections, pending, notice: partNotice(detail.configError, cachedAtMs) };
+    return { sections, pending, notice: errorNotice(detail.configError, cachedAtMs) };
   if (detail.guest === null) return { sections, pending, notice: whyNotListed(entry) };
   return {
     sections,
@@ -97,7 +97,7 @@ export function whyNotListed(entry: ClusterEntry | undefined): string {
   return guestPageMessages.sectionNotReported({ reason: hidden ?? guestPageMessages.notListed() });
 }
 
-function absentNotice(reading: GuestReading): string {
+function loadingNotice(reading: GuestReading): string {
   return reading.state === 'failed'
     ? guestPageMessages.sectionUnavailable({
         reason: explainFleetError(reading.error, { connectionName: '' }).what,
@@ -105,7 +105,7 @@ function absentNotice(reading: GuestReading): string {
     : guestPageMessages.loading();
 }
 
-function partNotice(error: FleetError, cachedAtMs: number | null): string {
+function errorNotice(error: FleetError, cachedAtMs: number | null): string {
   const { what, why, next } = explainFleetError(error, ofProxmox);
   return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(cachedAtMs));
 }

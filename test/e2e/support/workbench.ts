@@ -95,7 +95,7 @@ export interface Workbench {
   /** Turns on writes for a cluster through the UI. */
   turnOnWrites(cluster: string): Promise<void>;
   /** Waits for a notification with this text. */
-  notice(expected: RegExp, withinMs?: number): Promise<void>;
+  waitForNotification(expected: RegExp, withinMs?: number): Promise<void>;
   /** Opens the activity bar's view container with this title. */
   openViewContainer(title: string): Promise<void>;
   /** A tree view by its title. */
@@ -423,9 +423,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         await question.or(row).first().waitFor({ timeout: waitMs });
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
         await workbench.answerBox(title, writesPhrase);
-        await workbench.notice(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
+        await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
-      async notice(expected, withinMs = waitMs) {
+      async waitForNotification(expected, withinMs = waitMs) {
         await waitUntil(
           `a notification ${expected}`,
           async () => {
@@ -491,9 +491,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
                 return frame;
               }
             }
-            const notices = (await workbench.notifications()).join(' | ');
+            const notifications = (await workbench.notifications()).join(' | ');
             throw new Error(
-              `Pages open: ${titles.join(', ') || 'none'}. Notifications: ${notices || 'none'}.`,
+              `Pages open: ${titles.join(', ') || 'none'}. Notifications: ${notifications || 'none'}.`,
             );
           },
           waitMs,

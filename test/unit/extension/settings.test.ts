@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
-import { noticeKinds } from '../../../src/domain/alarms/alarmKinds.ts';
+import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { verbWords } from '../../../src/domain/text/verbWords.ts';
 import {
   chooseTls,
@@ -179,7 +179,7 @@ describe('manifest', () => {
     );
     assert.deepEqual(
       switches.map(([key]) => key).sort(),
-      noticeKinds.map((kind) => `proxbox.notifications.${kind}`).sort(),
+      notificationKinds.map((kind) => `proxbox.notifications.${kind}`).sort(),
     );
     for (const [key, property] of switches) assert.equal(property.default, true, key);
   });

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildError, buildLostNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
-import { openNotices } from '../domain/notifications/support.ts';
+import { openNotificationFixture } from '../domain/notifications/support.ts';
 import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 
 /** Returns what the UI shows after a node with nine HA guests fails. */
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
-  const bench = await openNotices({ cluster: { sections } });
+  const bench = await openNotificationFixture({ cluster: { sections } });
   const tree = createFleetTree(bench.model, bench.clock);
   await bench.pass(60_000);
   bench.texts();

@@ -63,7 +63,7 @@ export class RunWorker {
   readonly #options: RunWorkerOptions;
   readonly #control: RunControl;
   /** The waiting message that was last stored for each item. */
-  readonly #notices = new Map<number, string>();
+  readonly #waitMessages = new Map<number, string>();
   /** Whether waiting has made the run pause once. */
   #hasTimedOut = false;
   #failure: unknown = null;
@@ -169,7 +169,7 @@ export class RunWorker {
       if (why === null) break;
       await wait(why);
     }
-    this.#notices.delete(item.item_index);
+    this.#waitMessages.delete(item.item_index);
     return recoverItem(item, this.#control);
   }
 
@@ -216,9 +216,9 @@ export class RunWorker {
   }
 
   async #notify(item: RunItemRecord, message: string): Promise<void> {
-    if (this.#notices.get(item.item_index) === message) return;
+    if (this.#waitMessages.get(item.item_index) === message) return;
     await this.#control.save({ ...item, message });
-    this.#notices.set(item.item_index, message);
+    this.#waitMessages.set(item.item_index, message);
   }
 
   async #attempt(item: RunItemRecord): Promise<RunItemRecord> {

@@ -79,7 +79,7 @@ interface Turn extends HeldNetBox<JobMemory> {
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
-  readonly #notices = new OrphanTracker();
+  readonly #orphanTracker = new OrphanTracker();
   /**
    * The first cluster of the last full update. Cleared when a job starts the same way, and restored if that job is a
    * full update too.
@@ -256,16 +256,16 @@ export class StageRunner implements Disposable {
       const { orphans = [], isSweepOn = false } = memory.orphans.get(request.cluster) ?? {};
       return { orphans, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
     };
-    const isDue = (): boolean => this.#notices.isDue(request, found());
+    const isDue = (): boolean => this.#orphanTracker.isDue(request, found());
     // The job's comparison may be outdated by now.
     const fresh = isDue() ? await this.#compare(turn) : null;
-    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#notices.tell(request, found()) };
+    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#orphanTracker.tell(request, found()) };
     const due = unmarkedOf(found().orphans);
     const outcome = await this.#write(turn, sweepPlan(due, false, fresh.plan), fresh.run);
     const marked = due.filter(({ id }) =>
       outcome.written.some((change) => change.kind === 'vm' && change.id === id),
     );
-    this.#notices.forget(request);
+    this.#orphanTracker.forget(request);
     return resultOf(outcome, marked.length === 0 ? [] : [markedText(marked)]);
   }
 

@@ -17,7 +17,7 @@ import {
   confirmCertificate,
   confirmFingerprints,
 } from '../../connections/trustCertificate.ts';
-import { showModal, showInfo, withNotice } from '../../messages.ts';
+import { showModal, showInfo, withProgressNotification } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { OperatorError } from '../commandRegistry.ts';
@@ -36,7 +36,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
   );
   if (setting === undefined) return;
   const verified = everythingVerified(setting);
-  const result = await withNotice(tlsPromptMessages.readingCertificates({ name: setting.name }), () =>
+  const result = await withProgressNotification(tlsPromptMessages.readingCertificates({ name: setting.name }), () =>
     probeConnection(
       verified,
       { ...services.openOptions, secrets: services.secrets },

@@ -4,7 +4,7 @@ import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { showError, showInfo, withNotice } from '../../messages.ts';
+import { showError, showInfo, withProgressNotification } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -13,7 +13,7 @@ import { pickConnection } from './pickConnection.ts';
 export async function testConnection(services: Services, argument: unknown): Promise<void> {
   const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToTest());
   if (setting === undefined) return;
-  const result = await withNotice(
+  const result = await withProgressNotification(
     connectionSetupMessages.testingNamed({ name: setting.name }),
     (_report, token) => {
       const abort = new AbortController();

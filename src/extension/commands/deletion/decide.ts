@@ -16,7 +16,7 @@ import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { watchInNotice } from '../../intent/watchInNotice.ts';
+import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError } from '../commandRegistry.ts';
@@ -57,7 +57,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
   const { request, address } = chosen;
   await send(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
   const seen = watchEnd(views, address);
-  const watched = await watchInNotice(wordsOf(request).progress({ guest: guestLabel(request) }), {
+  const watched = await watchWithProgress(wordsOf(request).progress({ guest: guestLabel(request) }), {
     who: guestLabel(request),
     ended: seen.ended,
     task: () => {

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
-import { withNotice } from '../../messages.ts';
+import { withProgressNotification } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
@@ -66,7 +66,7 @@ async function watch(
   first: NonNullable<Scene['playing']>,
   read: () => Promise<Scene>,
 ): Promise<void> {
-  await withNotice(
+  await withProgressNotification(
     demoCommandMessages.scenarioProgress({
       cluster: plainText(demoClusterName(services, connectionId, first.cluster), 60),
     }),

@@ -12,7 +12,7 @@ import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { watchInNotice } from '../../intent/watchInNotice.ts';
+import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
@@ -49,7 +49,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
     await showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError());
     return;
   }
-  await followInNotice(workbench, open, follower);
+  await showRunProgress(workbench, open, follower);
 }
 
 /** Cancels the steps of a document's run that have not started yet. */
@@ -67,13 +67,13 @@ export async function cancelRest(workbench: IntentWorkbench, argument: unknown):
   await follower.cancelRest();
 }
 
-async function followInNotice(
+async function showRunProgress(
   workbench: IntentWorkbench,
   open: OpenIntent,
   follower: RunFollower,
 ): Promise<void> {
   const connectionId = open.session.subject()?.connection.id;
-  const watched = await watchInNotice(
+  const watched = await watchWithProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.picture().cluster, 60) }),
     {
       who: documentLabel(open),

@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
-import { withNotice } from '../../messages.ts';
+import { withProgressNotification } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
@@ -22,7 +22,7 @@ export async function showPlan(workbench: IntentWorkbench, argument: unknown): P
 
 async function makePlan({ session }: OpenIntent): Promise<void> {
   const cluster = session.target()?.record.name ?? session.read.cluster;
-  await withNotice(
+  await withProgressNotification(
     cluster === null
       ? intentCommandMessages.planning()
       : intentCommandMessages.planningFor({ cluster: plainText(cluster, 60) }),

@@ -3,7 +3,7 @@ import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
-import { withNotice } from '../../messages.ts';
+import { withProgressNotification } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
@@ -31,7 +31,7 @@ export async function chooseDifference(
   const { poller } = views;
   const { connectionId, subjects } = target;
   if (poller.picture(connectionId)?.difference === null)
-    await withNotice(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
+    await withProgressNotification(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
   const picture = poller.picture(connectionId);
   if (picture === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
   const { difference, failure } = picture;

@@ -6,7 +6,7 @@ import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../../ui/netbox/netboxRows.ts';
 import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
-import { showModal, withNotice } from '../../messages.ts';
+import { showModal, withProgressNotification } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
 import { chooseDifference, chooseTarget } from './netboxTarget.ts';
@@ -21,7 +21,7 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
   const target = await chooseTarget(views, argument);
   if (target === undefined) return;
   const { poller } = views;
-  await withNotice(netboxCommandMessages.comparing(), async () => {
+  await withProgressNotification(netboxCommandMessages.comparing(), async () => {
     await poller.compare(target.connectionId);
     await poller.refreshObjects();
   });

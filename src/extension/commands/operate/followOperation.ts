@@ -11,7 +11,7 @@ import { RunFollower } from '../../../ui/plans/runFollower.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { createIntentPort } from '../../intent/intentPorts.ts';
-import { watchInNotice } from '../../intent/watchInNotice.ts';
+import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showInfo, showWarning } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 
@@ -58,7 +58,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
   void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
   try {
-    const watched = await watchInNotice(`${doing} ${whom}`, {
+    const watched = await watchWithProgress(`${doing} ${whom}`, {
       who: whom,
       ended: follower.ended(),
       task,

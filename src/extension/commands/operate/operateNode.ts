@@ -27,7 +27,7 @@ import { openSshTerminal } from './sshTerminal.ts';
 export const movesAtOnce = 2;
 const wakesAtOnce = 10;
 /** VS Code truncates a notification after this many characters. */
-const noticeLength = 1_000;
+const maxNotificationLength = 1_000;
 
 /** Returns the node that a command was invoked on, or prompts for one, and checks access to its cluster. */
 export async function chooseNode(
@@ -187,7 +187,7 @@ async function offerRetry(
     text,
     retry,
     ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
-    ...(text.length > noticeLength ? [all] : []),
+    ...(text.length > maxNotificationLength ? [all] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);
   if (choice === terminal) await maintainNode(views, true, nodeId);

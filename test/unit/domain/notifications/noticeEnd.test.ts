@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { noticeEnd } from '../../../../src/domain/notifications/noticeEnd.ts';
+import { waitForDismissal } from '../../../../src/domain/notifications/noticeEnd.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 
@@ -7,7 +7,7 @@ describe('dismissal of a notification', () => {
   const open = (isSomebodyThere: () => boolean) => {
     const clock = new FakeClock(builtAtMs);
     const shown = { holds: true, isOver: false };
-    void noticeEnd({ holds: () => shown.holds }, clock, isSomebodyThere).then(() => {
+    void waitForDismissal({ holds: () => shown.holds }, clock, isSomebodyThere).then(() => {
       shown.isOver = true;
     });
     return { clock, shown };

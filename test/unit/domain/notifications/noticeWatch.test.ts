@@ -31,7 +31,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts';
-import { alarmNotification, notificationPattern, openNotices } from './support.ts';
+import { alarmNotification, notificationPattern, openNotificationFixture } from './support.ts';
 
 const minute = 60_000;
 const lostQuorum = { quorum: { state: 'notQuorate', votes: 2, margin: -1 } } as const;
@@ -53,7 +53,7 @@ const unmanagedStayDown = recoveryMessages.unmanaged({ count: 2, names: 'guest-2
 
 describe('quorum notifications', () => {
   it('report a loss of quorum once, and its return with the duration of the outage', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     assert.equal(bench.watch.hasReported('cluster:c0.prod'), false);
     bench.change(lostQuorum);
@@ -96,7 +96,7 @@ describe('quorum notifications', () => {
   });
 
   it('resume after the normal cooldown even if the clock was set back by an hour', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     for (const change of [lostQuorum, quorate]) {
       bench.change(change);
@@ -112,7 +112,7 @@ describe('quorum notifications', () => {
   });
 
   it('are not sent for the first snapshot of a cluster', async () => {
-    const bench = await openNotices({
+    const bench = await openNotificationFixture({
       cluster: {
         ...lostQuorum,
         master: buildMaster({ state: 'silent' }),
@@ -134,7 +134,7 @@ describe('quorum notifications', () => {
   });
 
   it('report a lost connection once after a minute, and not as a loss of quorum', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     bench.unread.add('c0');
     bench.connections.c0?.setState(notRead);
@@ -171,7 +171,7 @@ describe('quorum notifications', () => {
   });
 
   it('report a recent loss of quorum while other lists are failing', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     bench.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
     await bench.clock.advance(3_000);
@@ -182,7 +182,7 @@ describe('quorum notifications', () => {
   });
 
   it('are not sent while polling is paused', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     bench.unread.add('c0');
     bench.connections.c0?.setState({ kind: 'idle' });
@@ -191,7 +191,7 @@ describe('quorum notifications', () => {
   });
 
   it('are not sent if quorum is briefly unknown or lost', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({ quorum: { state: 'unknown', votes: null, margin: null } });
     await bench.pass(50_000);
     bench.change(quorate);
@@ -204,7 +204,7 @@ describe('quorum notifications', () => {
   });
 
   it('are sent at most once in ten minutes while quorum is flapping', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     for (let round = 0; round < 7; round += 1) {
       bench.change(lostQuorum);
       await bench.pass(30_000);
@@ -225,7 +225,7 @@ describe('quorum notifications', () => {
 
   it('are sent once for a cluster with two connections, and twice for two clusters with the same name', async () => {
     const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' })] };
-    const twins = await openNotices({ connections: ['c0', 'c1'], picture: certified });
+    const twins = await openNotificationFixture({ connections: ['c0', 'c1'], picture: certified });
     twins.change(lostQuorum);
     await twins.pass(minute);
     assert.equal(twins.reported().length, 1);
@@ -234,7 +234,7 @@ describe('quorum notifications', () => {
     assert.equal(twins.reported().length, 1);
 
     // A second site that was cloned from the same image has the same names and addresses.
-    const namesakes = await openNotices({ connections: ['c0', 'c1'] });
+    const namesakes = await openNotificationFixture({ connections: ['c0', 'c1'] });
     namesakes.change(lostQuorum);
     await namesakes.pass(minute);
     const [first = '', second = '', ...none] = namesakes.texts();
@@ -244,7 +244,7 @@ describe('quorum notifications', () => {
   });
 
   it("are dropped while their kind is turned off or the cluster's page is visible", async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.off.add('quorum');
     bench.change(lostQuorum);
     await bench.pass(minute);
@@ -260,17 +260,17 @@ describe('quorum notifications', () => {
   });
 
   it("no longer apply once the cluster's page is visible", async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change(lostQuorum);
     await bench.pass(minute);
-    const [notice] = bench.reported();
-    assert.equal(notice?.holds(), true);
+    const [notification] = bench.reported();
+    assert.equal(notification?.holds(), true);
     bench.watched.add('cluster:c0.prod');
-    assert.equal(notice.holds(), false);
+    assert.equal(notification.holds(), false);
   });
 
   it('do not let a name form a link', async () => {
-    const bench = await openNotices({ cluster: { name: '[x](command:evil)' } });
+    const bench = await openNotificationFixture({ cluster: { name: '[x](command:evil)' } });
     bench.change(lostQuorum);
     await bench.pass(minute);
     assert.match(bench.texts()[0] ?? '', noQuorumIn('(x)(command:evil)'));
@@ -279,7 +279,7 @@ describe('quorum notifications', () => {
 
 describe('notifications about spare votes and the quorum device', () => {
   it('report that no spare votes are left, except for a small cluster with all its votes', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({ quorum: { votes: 3, margin: 0 } });
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
@@ -294,14 +294,14 @@ describe('notifications about spare votes and the quorum device', () => {
         quorumStateMessages.noMarginNextStep(),
       ),
     ]);
-    const small = await openNotices();
+    const small = await openNotificationFixture();
     small.change({ quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } });
     await small.pass(minute);
     assert.deepEqual(small.texts(), []);
   });
 
   it('are not sent if the missing nodes are in maintenance mode', async () => {
-    const bench = await openNotices({ picture: { resources: [] } });
+    const bench = await openNotificationFixture({ picture: { resources: [] } });
     bench.change(
       { quorum: { votes: 3, margin: 0 } },
       { nodes: ['pve4', 'pve5'].map((name) => buildLostNode(name, builtAtMs, { haState: 'maintenance' })) },
@@ -312,7 +312,7 @@ describe('notifications about spare votes and the quorum device', () => {
 
   it('report a disconnected device together with the remaining tolerance', async () => {
     const device = { state: 'connected', votes: 1, algorithm: null, host: null, rawState: null } as const;
-    const bench = await openNotices({ cluster: { quorum: { device } } });
+    const bench = await openNotificationFixture({ cluster: { quorum: { device } } });
     bench.change({ quorum: { votes: 3, margin: 0, device: { ...device, state: 'notConnected' } } });
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
@@ -337,13 +337,13 @@ describe('node notifications', () => {
   const fourVotes = { quorum: { votes: 4, margin: 1 } } as const;
 
   it('report an offline node with the predicted recovery, and later the result', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const at = bench.clock.now();
     bench.change(fourVotes, { nodes: [lost(at)] });
     await bench.pass(10_000);
-    const [notice] = bench.reported();
+    const [notification] = bench.reported();
     assert.equal(
-      notice?.text,
+      notification?.text,
       alarmNotification(
         'prod',
         offlineHeadline('pve4', 11),
@@ -352,7 +352,7 @@ describe('node notifications', () => {
         stateMessages.checkPowerAndNetwork(),
       ),
     );
-    assert.equal(notice.buttons[1]?.argument, 'node:c0.prod/pve4');
+    assert.equal(notification.buttons[1]?.argument, 'node:c0.prod/pve4');
     await bench.pass(50_000);
     bench.change({}, { nodes: [lost(at, { haState: 'fence' })] });
     await bench.pass(minute);
@@ -378,7 +378,7 @@ describe('node notifications', () => {
   });
 
   it('predict no restart while HA is disarmed, and a later one if the master failed', async () => {
-    const disarmed = await openNotices({
+    const disarmed = await openNotificationFixture({
       cluster: { fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }) },
     });
     disarmed.change(fourVotes, { nodes: [lost(builtAtMs)] });
@@ -390,14 +390,14 @@ describe('node notifications', () => {
         reason: predictionMessages.disarmedNotRecovered(),
       }),
     );
-    const master = await openNotices({ cluster: { master: buildMaster({ node: 'pve4' }) } });
+    const master = await openNotificationFixture({ cluster: { master: buildMaster({ node: 'pve4' }) } });
     master.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await master.pass(10_000);
     assert.ok(master.texts()[0]?.includes(nineRestartAt(builtAtMs + 180_000)));
   });
 
   it('combine nodes that go offline together', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change(
       { quorum: { votes: 3, margin: 0 } },
       { nodes: [lost(builtAtMs), buildLostNode('pve5', builtAtMs)] },
@@ -416,7 +416,7 @@ describe('node notifications', () => {
   });
 
   it('report the failure and recovery of a node in maintenance mode that was not drained yet', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await bench.pass(minute);
@@ -443,7 +443,7 @@ describe('node notifications', () => {
   });
 
   it('are not sent when a drained node goes offline or returns', async () => {
-    const bench = await openNotices({ picture: { resources: [] } });
+    const bench = await openNotificationFixture({ picture: { resources: [] } });
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await bench.pass(minute);
@@ -455,7 +455,7 @@ describe('node notifications', () => {
   });
 
   it('are delayed by five minutes for a rebooting node', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({}, { nodes: [buildNode('pve4', { lrm: buildLrm({ state: 'restarting' }) })] });
     await bench.pass(10_000);
     bench.change(fourVotes, { nodes: [lost(bench.clock.now(), { lrm: buildLrm({ state: 'silent' }) })] });
@@ -466,7 +466,7 @@ describe('node notifications', () => {
   });
 
   it('are not sent for a brief outage or for the return of a node', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await bench.clock.advance(3_000);
     bench.change(quorate, { nodes: [buildNode('pve4')] });
@@ -487,7 +487,7 @@ describe('HA resource notifications', () => {
   const errorAdvice = [haResourceStateMessages.errorExplanation(), haResourceStateMessages.errorNextStep()];
 
   it('report the first error with a link to its guest, and later ones together after ten minutes', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({}, { resources: [inError(101)] });
     await bench.pass(10_000);
     const [first] = bench.reported();
@@ -518,7 +518,7 @@ describe('HA resource notifications', () => {
   });
 
   it('report a resource only after three minutes in recovery', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const recovering = (vmid: number) =>
       buildResource(vmid, { node: 'pve4', state: 'recovery', stateSinceMs: bench.clock.now() });
     bench.change({}, { resources: [recovering(101), recovering(102)] });
@@ -538,7 +538,7 @@ describe('HA resource notifications', () => {
   });
 
   it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
-    const bench = await openNotices({
+    const bench = await openNotificationFixture({
       picture: { resources: [inError(101)], guests: [buildGuest(101)] },
       cluster: { sections: { haStatus: { state: 'never' } } },
     });
@@ -556,7 +556,7 @@ describe('HA resource notifications', () => {
   });
 
   it('report a resource again after it was removed and added', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({}, { resources: [inError(101)] });
     await bench.pass(10_000);
     bench.reported();
@@ -570,7 +570,7 @@ describe('HA resource notifications', () => {
 
 describe('HA stack notifications', () => {
   it('report an unresponsive master once', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const timestampS = bench.clock.now() / 1000 - 30;
     bench.change({ master: buildMaster({ state: 'silent', timestampS }) });
     await bench.pass(10 * minute);
@@ -582,7 +582,7 @@ describe('HA stack notifications', () => {
         haStackStateMessages.masterUnresponsiveNextStep(),
       ),
     ]);
-    const drifting = await openNotices();
+    const drifting = await openNotificationFixture();
     drifting.change({ master: buildMaster({ state: 'clockDrift' }) });
     await drifting.pass(minute);
     drifting.change({ master: buildMaster({ state: 'unknown' }) });
@@ -591,7 +591,7 @@ describe('HA stack notifications', () => {
   });
 
   it('report that HA is disarmed, with a reminder after 30 minutes', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const disarmed = () => ({
       fencing: buildFencing({ state: 'disarmed', resourceMode: 'freeze', sinceMs: bench.clock.now() }),
     });
@@ -625,7 +625,7 @@ describe('HA stack notifications', () => {
 
 describe('notification monitor', () => {
   it('reports the unreachable clusters of one server together', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     await bench.pass(minute);
     bench.connections.c0?.change({
       clusters: [buildCluster('lab', { freshness: { lastSuccessMs: bench.clock.now() } })],
@@ -646,7 +646,7 @@ describe('notification monitor', () => {
   });
 
   it('treats a connection that is removed and added again as new', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const connection = bench.connections.c0;
     assert.ok(connection !== undefined);
     const entry = { id: 'c0', name: 'c0', kind: 'aggregator', tls: null, connection } as const;

@@ -3,7 +3,7 @@ import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildLostNode, buildNode, buildView } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { openNotices } from './support.ts';
+import { openNotificationFixture } from './support.ts';
 
 const minute = 60_000;
 const recoveryPattern = inOrder(
@@ -13,7 +13,7 @@ const recoveryPattern = inOrder(
 
 /** Opens a cluster whose node pve4 can be isolated. The partition and the offline node are reported separately. */
 async function openSplit() {
-  const bench = await openNotices();
+  const bench = await openNotificationFixture();
   await bench.pass(minute);
   const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
   return {
@@ -41,12 +41,12 @@ describe('network partition notifications', () => {
       await bench.pass(afterMs);
       bench[second]();
       await bench.pass(15 * minute);
-      const notices = bench.reported();
+      const notifications = bench.reported();
       assert.deepEqual(
-        notices.map((notice) => notice.transition),
+        notifications.map((notification) => notification.transition),
         [edge],
       );
-      assert.match(notices[0]?.text ?? '', recoveryPattern);
+      assert.match(notifications[0]?.text ?? '', recoveryPattern);
       bench.close();
     });
   }
@@ -62,12 +62,12 @@ describe('network partition notifications', () => {
       bench.split();
       bench.lose();
       await bench.pass(minute);
-      const notices = bench.reported();
+      const notifications = bench.reported();
       assert.deepEqual(
-        notices.map(({ transition: edge }) => edge),
+        notifications.map(({ transition: edge }) => edge),
         edges,
       );
-      for (const { text } of notices) assert.match(text, recoveryPattern);
+      for (const { text } of notifications) assert.match(text, recoveryPattern);
       bench.close();
     });
   }
@@ -77,15 +77,15 @@ describe('network partition notifications', () => {
     bench.split();
     bench.lose();
     await bench.pass(minute);
-    const [notice] = bench.reported();
+    const [notification] = bench.reported();
     bench.reset();
     await bench.pass(minute);
-    assert.equal(notice?.holds(), true);
+    assert.equal(notification?.holds(), true);
     bench.split();
     await bench.pass(15 * minute);
     bench.heal();
     await bench.pass(15 * minute);
-    assert.deepEqual([notice.holds(), bench.texts()], [false, []]);
+    assert.deepEqual([notification.holds(), bench.texts()], [false, []]);
     bench.close();
   });
 
@@ -96,9 +96,9 @@ describe('network partition notifications', () => {
     assert.deepEqual(bench.transitions(), ['splitView']);
     bench.lose();
     await bench.pass(minute);
-    const [notice, ...none] = bench.reported();
-    assert.deepEqual([notice?.transition, none], ['nodeLost', []]);
-    assert.match(notice?.text ?? '', /pve4/);
+    const [notification, ...none] = bench.reported();
+    assert.deepEqual([notification?.transition, none], ['nodeLost', []]);
+    assert.match(notification?.text ?? '', /pve4/);
     bench.close();
   });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
-import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
+import type { Notification } from '../../../../src/domain/notifications/noticeKinds.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { tellAtStart } from '../../../../src/domain/notifications/startSummary.ts';
 import {
@@ -21,15 +21,15 @@ import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts'
 async function atStart(
   records: Partial<FleetRecords>,
   over: { isOn?: boolean; watched?: string } = {},
-): Promise<Notice[]> {
+): Promise<Notification[]> {
   const { clock, model } = openModel({ c0: records });
-  const reported: Notice[] = [];
+  const reported: Notification[] = [];
   tellAtStart({
     model,
     clock,
     settings: { isOn: () => over.isOn !== false },
     isWatched: (id) => id === over.watched,
-    tell: (notice) => reported.push(notice),
+    tell: (notification) => reported.push(notification),
   });
   await clock.advance(9_999);
   assert.deepEqual(reported, []);

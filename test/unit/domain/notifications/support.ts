@@ -1,7 +1,7 @@
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import type { NoticeKind } from '../../../../src/domain/alarms/alarmKinds.ts';
-import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
-import { NoticeWatch } from '../../../../src/domain/notifications/noticeWatch.ts';
+import type { NotificationKind } from '../../../../src/domain/alarms/alarmKinds.ts';
+import type { Notification } from '../../../../src/domain/notifications/noticeKinds.ts';
+import { NotificationMonitor } from '../../../../src/domain/notifications/noticeWatch.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
@@ -15,7 +15,7 @@ import {
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../../ui/support.ts';
 
-export interface NoticeBenchOptions {
+export interface NotificationFixtureOptions {
   readonly connections?: readonly string[];
   readonly picture?: Partial<FleetRecords>;
   readonly cluster?: ClusterOverrides;
@@ -24,11 +24,11 @@ export interface NoticeBenchOptions {
 const fiveNodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
 
 /** Opens five nodes with nine HA resources on pve4, through one or more connections, and starts monitoring them. */
-export async function openNotices({
+export async function openNotificationFixture({
   connections = ['c0'],
   picture,
   cluster: first = {},
-}: NoticeBenchOptions = {}) {
+}: NotificationFixtureOptions = {}) {
   const records: Partial<FleetRecords> = {
     nodes: fiveNodes.map((name, index) => buildNode(name, { ip: `10.0.0.${index + 1}` })),
     resources: Array.from({ length: 9 }, (_unused, index) => buildResource(101 + index, { node: 'pve4' })),
@@ -46,16 +46,16 @@ export async function openNotices({
   );
   const { clock, model } = bench;
   const unread = new Set<string>();
-  const off = new Set<NoticeKind>();
+  const off = new Set<NotificationKind>();
   const watched = new Set<string>();
-  const notices: Notice[] = [];
+  const notifications: Notification[] = [];
   const predictions = new SurvivalWatch(model, clock);
-  const watch = new NoticeWatch({
+  const watch = new NotificationMonitor({
     model,
     clock,
     settings: { isOn: (kind) => !off.has(kind), stuckAfterMs: 180_000, disarmReminderMs: 1_800_000 },
     isWatched: (id) => watched.has(id),
-    tell: (notice) => notices.push(notice),
+    tell: (notification) => notifications.push(notification),
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
     const nowMs = clock.now();
@@ -91,9 +91,9 @@ export async function openNotices({
       await clock.advance(300);
     },
     /** Returns the texts of the notifications since the last call. */
-    texts: (): string[] => notices.splice(0).map(({ text }) => text),
+    texts: (): string[] => notifications.splice(0).map(({ text }) => text),
     /** Returns the notifications since the last call. */
-    reported: (): Notice[] => notices.splice(0),
+    reported: (): Notification[] => notifications.splice(0),
     close(): void {
       watch.dispose();
       predictions.dispose();

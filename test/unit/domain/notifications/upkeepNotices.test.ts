@@ -7,13 +7,13 @@ import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
 import { headline } from '../expectedText.ts';
-import { notificationPattern, openNotices } from './support.ts';
+import { notificationPattern, openNotificationFixture } from './support.ts';
 
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 
 describe('backup, replication and storage notifications', () => {
   it('link to the log of a failed backup and to a full storage', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const endMs = bench.clock.now();
     bench.change(
       {
@@ -47,7 +47,7 @@ describe('backup, replication and storage notifications', () => {
   });
 
   it('list two full storages with their own usage and impact', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     const ties = buildTies({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
     bench.change(
       {},
@@ -76,7 +76,7 @@ describe('backup, replication and storage notifications', () => {
   });
 
   it('report a failed replication', async () => {
-    const bench = await openNotices();
+    const bench = await openNotificationFixture();
     bench.change({
       failedReplications: [{ id: '101-0', vmid: 101, target: 'pve2', error: 'no route', lastSyncMs: null }],
     });

@@ -24,17 +24,17 @@ describe('notifications for approval requests', () => {
 
   it('announce a new request once, with a button that opens it', () => {
     assert.deepEqual(check([]), []);
-    const [notice, ...others] = check([requestWith()]);
+    const [notification, ...others] = check([requestWith()]);
     assert.equal(others.length, 0);
     assert.equal(
-      notice?.text,
+      notification?.text,
       [
         destroyRequestMessages.requested({ requester: 'mira', guest }),
         approvalViewMessages.quotedReason({ reason: 'decommissioned' }),
         approvalViewMessages.needsYourApproval(),
       ].join(' '),
     );
-    assert.deepEqual(notice.buttons, [
+    assert.deepEqual(notification.buttons, [
       { label: approvalViewMessages.review(), command: 'proxbox.deletion.open', argument: 'request/api/42' },
     ]);
     assert.deepEqual(check([requestWith()]), []);
@@ -58,10 +58,10 @@ describe('notifications for approval requests', () => {
 
   it('merge requests that arrive together', () => {
     check([]);
-    const notices = check([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);
-    assert.equal(notices.length, 1);
+    const notifications = check([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);
+    assert.equal(notifications.length, 1);
     assert.match(
-      notices[0]?.text ?? '',
+      notifications[0]?.text ?? '',
       messagePattern(approvalViewMessages.othersNeedYourApproval, { count: 2 }),
     );
   });
@@ -97,8 +97,8 @@ describe('notifications for approval requests', () => {
 
   it('contain no links from names, and can be turned off', () => {
     check([]);
-    const [notice] = check([requestWith({ name: '[free](command:x)' })]);
-    assert.doesNotMatch(notice?.text ?? '', /\]\(/);
+    const [notification] = check([requestWith({ name: '[free](command:x)' })]);
+    assert.doesNotMatch(notification?.text ?? '', /\]\(/);
     isOn = false;
     assert.deepEqual(check([requestWith({ id: 43 })]), []);
   });
