@@ -26,7 +26,7 @@ export function findOrphanedVms(present: PresentObjects, matching: Matching): Or
     const tags = tagsOf(vm);
     const isMarked = status === orphanStatus && orphanTagId !== undefined && tags.includes(orphanTagId);
     const owner = { cluster: guest.cluster, subject: `vm:${guest.cluster}/${guest.vmid}` };
-    const obstacles = (addressRecords.get(vm.id) ?? []).map((record) =>
+    const blockingRecords = (addressRecords.get(vm.id) ?? []).map((record) =>
       removalOf(record, owner, netboxChangeMessages.guestDeleted()),
     );
     const label = textOf(vm, 'name');
@@ -39,7 +39,7 @@ export function findOrphanedVms(present: PresentObjects, matching: Matching): Or
         status,
         tags,
         isMarked,
-        obstacles,
+        blockingRecords,
         isReplaced,
         deletion: previews.of(vm),
       },
@@ -120,10 +120,10 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
   });
   const isTagNeeded = !plan.ids.has(orphanTag) && changes.some(({ action }) => action === 'update');
   // Blocking records are removed as soon as the VM is marked, so that a user can delete it in NetBox.
-  const obstacles = orphans.flatMap((guest) => guest.obstacles);
+  const blockingRecords = orphans.flatMap((guest) => guest.blockingRecords);
   return {
     ...plan,
-    changes: [...(isTagNeeded ? [orphanTagChange] : []), ...changes, ...obstacles],
+    changes: [...(isTagNeeded ? [orphanTagChange] : []), ...changes, ...blockingRecords],
     releases: deleted.flatMap(({ deletion }) => deletion.releases),
     problems: [
       ...plan.problems,

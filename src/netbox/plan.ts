@@ -68,7 +68,7 @@ export interface OrphanedVm {
   /** Whether it still has the status and tag that an earlier sweep set. */
   readonly isMarked: boolean;
   /** Removals of the plugin's records that would prevent NetBox from deleting it. */
-  readonly obstacles: readonly Change[];
+  readonly blockingRecords: readonly Change[];
   /** True when its VMID now belongs to another guest. */
   readonly isReplaced: boolean;
   readonly deletion: DeletionPreview;

@@ -17,7 +17,7 @@ export interface ForeseenMove {
   /** Whether the target depends on load data that is not fully reported. */
   readonly isOneOfSeveral: boolean;
   /** Why the migration will fail, as a sentence. `null` if it will succeed or the outcome is unknown. */
-  readonly obstacle: string | null;
+  readonly blocker: string | null;
 }
 
 /** The predicted effect of a change to HA groups, rules or resources. */
@@ -56,7 +56,7 @@ export function afterChange(
     if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
     const isOneOfSeveral = isLoadUncertain && (narrow(then, sid)?.candidates.length ?? 0) > 1;
     const { can, why } = ties.move(sid, to);
-    return [{ resource, to, isOneOfSeveral, obstacle: can === false ? why : null }];
+    return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
   });
   const after = findFindings({ ...rested, picture: movedTo(changed, moves) });
   return {

@@ -79,10 +79,10 @@ function outcomesOf(
   readonly leftOut: ReadonlySet<string>;
 } {
   const ordered = [...picture.resources].sort((a, b) => byCodeUnit(a.sid, b.sid));
-  const obstacle = drainObstacle(picture, node);
-  if (obstacle !== null)
+  const blocker = drainBlocker(picture, node);
+  if (blocker !== null)
     return {
-      outcomes: ordered.map((resource) => held(resource, node, obstacle)),
+      outcomes: ordered.map((resource) => held(resource, node, blocker)),
       isAtRest: true,
       leftOut: new Set(),
     };
@@ -122,7 +122,7 @@ function outcomesOf(
 }
 
 /** Returns why HA cannot drain the node now, or `null` if it can. */
-function drainObstacle(
+function drainBlocker(
   picture: ClusterPicture,
   name: string,
 ): { readonly fate: 'waits' | 'unknown'; readonly why: string } | null {

@@ -208,7 +208,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 const ip = view.cluster.nodes.get(target)?.ip;
                 const name = `${word(guest.type)} ${guest.vmid}`;
                 log(task, nowMs, `starting migration of ${name} to node '${target}' (${ip})`);
-                const stuck = volumeObstacles(context, migration);
+                const stuck = volumeBlockers(context, migration);
                 if (stuck.length > 0) {
                   for (const line of stuck) log(task, nowMs, line);
                   log(task, nowMs, `ERROR: ${scanProblem}`);
@@ -286,7 +286,7 @@ function nodeTie(
 }
 
 /** Returns log lines for the volumes that cannot be migrated. */
-function volumeObstacles(
+function volumeBlockers(
   { params, view }: WriteContext,
   { target, isLive, local, storageFor }: Migration,
 ): string[] {

@@ -14,7 +14,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
  * Returns why a request must not be approved or executed, given a fresh comparison; `null` if it can proceed.
  * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
-export function deletionObstacle(request: DeletionRequest, comparison: DeletionComparison): string | null {
+export function approvalBlocker(request: DeletionRequest, comparison: DeletionComparison): string | null {
   const guest = guestLabel(request);
   const { live, changes, material, message } = comparison;
   switch (live) {

@@ -85,7 +85,7 @@ export function wordOutlook({ moves, uncertainty: doubt, added, mended }: Change
   ];
 }
 
-function moveLine({ resource, to, isOneOfSeveral, obstacle }: ForeseenMove): string {
+function moveLine({ resource, to, isOneOfSeveral, blocker: obstacle }: ForeseenMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),

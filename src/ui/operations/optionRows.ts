@@ -7,22 +7,22 @@ export interface OptionRow {
   readonly description: string;
   readonly value: string;
   /** Why the value cannot be selected; `null` if it can. */
-  readonly obstacle: string | null;
+  readonly blocker: string | null;
 }
 
 /** Converts the server's choices to quick pick items, with icons for warnings and blockers. */
 export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
   return choices.map(({ value, detail, is_doubtful: hasWarning, obstacle: against }) => {
-    const obstacle = against === null ? null : plainText(against, 200);
+    const blocker = against === null ? null : plainText(against, 200);
     const meaning = plainText(detail ?? '', 300);
     return {
       value,
       label: plainText(value, 100),
       description:
-        obstacle === null
+        blocker === null
           ? `${hasWarning === true ? '$(warning) ' : ''}${meaning}`
-          : `$(circle-slash) ${obstacle}`,
-      obstacle,
+          : `$(circle-slash) ${blocker}`,
+      obstacle: blocker,
     };
   });
 }

@@ -17,7 +17,7 @@ import { IntentRefusal } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { ActionWish, Obstacle } from './actions/guardedAction.ts';
+import type { ActionWish, ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { mayApprove, mayReject } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -104,25 +104,25 @@ export class DeletionService {
         ].join(' '),
       );
     let target: RequestTarget | null;
-    let obstacle: Obstacle | null;
+    let blocker: ApprovalBlocker | null;
     try {
       target = await action.findTarget(cluster, wish);
       const { vmid, kind, node } = wish;
-      obstacle = await action.requestBlocker(
+      blocker = await action.requestBlocker(
         { cluster: cluster.key, vmid, kind, node, target },
         live,
         cluster,
       );
       const [lack] = await lackFindings([needOf(action, vmid)], new ClusterProbe(cluster.api));
-      obstacle ??= lack ?? null;
+      blocker ??= lack ?? null;
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, wish.vmid, error) : error;
     }
-    if (obstacle !== null)
+    if (blocker !== null)
       throw new IntentRefusal(
         409,
-        obstacle.code,
-        `${obstacle.message} ${approvalRequestMessages.notCreated()}`,
+        blocker.code,
+        `${blocker.message} ${approvalRequestMessages.notCreated()}`,
       );
     const entry = await this.#mustBegin({
       actor: actor.actor,
@@ -351,7 +351,7 @@ export class DeletionService {
   }
 
   /** Returns why an open request rules out an operation, or `null` if none does. */
-  approvalBlocker(cluster: string, step: GuardedStep): Promise<Obstacle | null> {
+  approvalBlocker(cluster: string, step: GuardedStep): Promise<ApprovalBlocker | null> {
     return neededSnapshotBlocker(this.#options.store, cluster, step);
   }
 

@@ -2,7 +2,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
-import type { Obstacle } from './actions/guardedAction.ts';
+import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { type LiveGuest, materialOf } from './guestSnapshot.ts';
@@ -62,12 +62,12 @@ export async function checkBeforeExecution(
         approvalRequestMessages.waitForLock(),
       ].join(' '),
     );
-  let obstacle: Obstacle | null;
+  let blocker: ApprovalBlocker | null;
   try {
-    obstacle = await action.obstacle(record, live, cluster);
+    blocker = await action.blocker(record, live, cluster);
   } catch (error) {
     throw error instanceof HttpFailure ? guestUnreadable(cluster, record.vmid, error) : error;
   }
-  if (obstacle !== null) throw new IntentRefusal(409, obstacle.code, `${obstacle.message} ${nothing}`);
+  if (blocker !== null) throw new IntentRefusal(409, blocker.code, `${blocker.message} ${nothing}`);
   return live;
 }

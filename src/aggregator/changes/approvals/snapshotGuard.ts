@@ -1,6 +1,6 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { DeletionStore } from '../../store/deletionRepository.ts';
-import type { Obstacle } from './actions/guardedAction.ts';
+import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Protects snapshots that an open rollback request needs. */
@@ -17,7 +17,7 @@ export async function neededSnapshotBlocker(
   store: Pick<DeletionStore, 'findOpen'>,
   cluster: string,
   { verb, vmid, options }: GuardedStep,
-): Promise<Obstacle | null> {
+): Promise<ApprovalBlocker | null> {
   if (verb !== 'delete_snapshot' || vmid == null) return null;
   if (typeof options !== 'object' || options === null || !('name' in options)) return null;
   const open = await store.findOpen(cluster, vmid);
@@ -34,13 +34,13 @@ export async function neededSnapshotBlocker(
 
 /** Marks the choices that an approval request blocks, so that a list shows the reason before the user picks one. */
 export async function withApprovalBlockers(
-  { obstacle, choices }: OptionChoices,
-  blockerOf: (value: string) => Promise<Obstacle | null>,
+  { obstacle: blocker, choices }: OptionChoices,
+  blockerOf: (value: string) => Promise<ApprovalBlocker | null>,
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
     choice.obstacle === null && (await blockerOf(choice.value)) !== null
       ? { ...choice, obstacle: approvalRequestMessages.snapshotChoiceNeeded() }
       : choice,
   );
-  return { obstacle, choices: await Promise.all(marked) };
+  return { obstacle: blocker, choices: await Promise.all(marked) };
 }

@@ -91,14 +91,14 @@ export async function checkStep(
     if (options !== undefined && (await verb.isSo(subject, options, api, null)))
       return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
-    const obstacle =
-      (await sharedObstacle(step, subject, membership, api, probe)) ??
+    const blocker =
+      (await sharedBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
-        : ((await verb.obstacle(subject, options, api)) ??
+        : ((await verb.blocker(subject, options, api)) ??
           (await patiently(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return obstacle === null ? { subject } : halt(obstacle.code, obstacle.message);
+    return blocker === null ? { subject } : halt(blocker.code, blocker.message);
   } catch (error) {
     if (error instanceof NodeOffline)
       return halt(
@@ -134,7 +134,7 @@ export async function checkSteps(steps: readonly ReadStep[], options: CheckOptio
 }
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */
-async function sharedObstacle(
+async function sharedBlocker(
   { name, verb, options }: ReadStep,
   subject: Subject,
   { isQuorate }: Membership,

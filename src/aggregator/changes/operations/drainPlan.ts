@@ -59,7 +59,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
     // A lock is temporary, so it is no reason to shut the guest down.
     if (found.lock !== null) {
       const verb = found.lock === 'migrate' ? 'migrating' : 'undecided';
-      return { vmid, name, kind, verb, target: null, reason: found.obstacle?.message ?? null };
+      return { vmid, name, kind, verb, target: null, reason: found.blocker?.message ?? null };
     }
     const choice = places.choose(guest, found);
     return 'target' in choice
@@ -84,9 +84,9 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
 function movesInMaintenance(
   { ha, nodes }: ClusterFacts,
   { kind, vmid, node: from }: GuestFacts,
-  { obstacle, targets }: Migration,
+  { blocker, targets }: Migration,
 ): boolean {
-  if (obstacle !== null) return false;
+  if (blocker !== null) return false;
   const sid = haSid(kind, vmid);
   const entry = ha.resources?.find((resource) => resource.sid === sid);
   if (entry === undefined || entry.state === 'ignored') return false;
@@ -151,15 +151,15 @@ class Places {
 
   choose(
     guest: GuestFacts,
-    { obstacle, targets }: Migration,
+    { blocker, targets }: Migration,
   ): { readonly target: string; readonly caution: string | null } | { readonly reason: string } {
-    if (obstacle !== null) return { reason: obstacle.message };
+    if (blocker !== null) return { reason: blocker.message };
     const sid = haSid(guest.kind, guest.vmid);
     const [apart, together] = [this.#partners(sid, 'negative'), this.#partners(sid, 'positive')];
     const free = (node: string, after: number | null): number =>
       (after ?? 0) - (this.#takenBytes.get(node) ?? 0);
     const open = targets
-      .filter(({ node, obstacle: against }) => against === null && !apart.includes(node))
+      .filter(({ node, blocker: against }) => against === null && !apart.includes(node))
       .sort(
         (a, b) =>
           Number(together.includes(b.node)) - Number(together.includes(a.node)) ||
@@ -169,7 +169,7 @@ class Places {
     const [best] = open;
     if (best === undefined)
       return {
-        reason: targets.length === 0 ? migrationCheckMessages.noOtherNode() : obstaclesText(targets),
+        reason: targets.length === 0 ? migrationCheckMessages.noOtherNode() : formatBlockers(targets),
       };
     if (best.memoryFreeAfterBytes !== null && free(best.node, best.memoryFreeAfterBytes) < 0)
       return { reason: migrationCheckMessages.notEnoughMemory() };
@@ -194,10 +194,10 @@ class Places {
 }
 
 /** Explains why no node can take a guest. Nodes with the same reason are grouped. */
-function obstaclesText(targets: Migration['targets']): string {
+function formatBlockers(targets: Migration['targets']): string {
   const nodes = new Map<string, string[]>();
-  for (const { node, obstacle } of targets) {
-    const why = obstacle ?? migrationCheckMessages.targetPlannedForConflictingGuest();
+  for (const { node, blocker } of targets) {
+    const why = blocker ?? migrationCheckMessages.targetPlannedForConflictingGuest();
     nodes.set(why, [...(nodes.get(why) ?? []), node]);
   }
   return [...nodes]

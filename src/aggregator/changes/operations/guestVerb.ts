@@ -36,7 +36,7 @@ export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
     wayOut: (guest) => leftLocked(declared, guest),
     isVerifiedByTask: conduct.isSo === undefined,
     isSo: () => false,
-    obstacle: (guest) => misfit(declared, guest),
+    blocker: (guest) => misfit(declared, guest),
     call: async (guest, options, context) =>
       callFor(call, guest, options, await more?.(guest, options, context)),
     ...conduct,

@@ -18,7 +18,7 @@ import type { VerbObstacle } from './verb.ts';
 export interface MigrationTarget {
   readonly node: string;
   /** Why the guest cannot migrate to the node, phrased to follow its name ("is offline"); `null` when it can. */
-  readonly obstacle: string | null;
+  readonly blocker: string | null;
   /** The storage, device or bridge that the node lacks, phrased the same way. Not even HA can run the guest there. */
   readonly missing: string | null;
   /** What could not be verified: "bridge vmbr1 not checked"; `null` when everything was. */
@@ -30,7 +30,7 @@ export interface MigrationTarget {
 /** The candidate nodes for a guest, and anything that prevents all migrations. */
 export interface Migration {
   /** What prevents any migration; `null` when nothing does. */
-  readonly obstacle: VerbObstacle | null;
+  readonly blocker: VerbObstacle | null;
   /** The guest's lock, such as `migrate` or `backup`. A locked guest has a blocker and no targets. */
   readonly lock: string | null;
   readonly targets: readonly MigrationTarget[];
@@ -88,15 +88,15 @@ export async function readMigration(
         network.missing);
     return {
       node: name,
-      obstacle:
-        stateObstacle(target) ?? missing ?? haObstacle(refusal) ?? haObjection(preference, node, name),
+      blocker:
+        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(refusal) ?? haObjection(preference, node, name),
       missing,
       caution: network.caution,
       memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
     };
   };
   return {
-    obstacle: localObstacle(guest, check, needs),
+    blocker: localResourceBlocker(guest, check, needs),
     lock: null,
     hasLocalDisks: check.hasLocalDisks,
     targets: await Promise.all(
@@ -112,11 +112,11 @@ export function alreadyMigrating(vmid: number): VerbObstacle {
 
 function locked(vmid: number, lock: string): Migration {
   const message = blockerMessage({ code: 'guest_locked', lock }, vmid);
-  const obstacle = lock === 'migrate' ? alreadyMigrating(vmid) : { code: 'guest_locked', message };
-  return { obstacle, lock, targets: [], hasLocalDisks: false };
+  const blocker = lock === 'migrate' ? alreadyMigrating(vmid) : { code: 'guest_locked', message };
+  return { blocker, lock, targets: [], hasLocalDisks: false };
 }
 
-function localObstacle(
+function localResourceBlocker(
   { vmid, status }: MovedGuest,
   { hostDevices, mappedDevices, localImages }: MigrationCheck,
   { hostMounts }: GuestNeeds,
@@ -145,7 +145,7 @@ function localObstacle(
       };
 }
 
-function stateObstacle({ online, maintenance }: NodeFacts): string | null {
+function nodeStateBlocker({ online, maintenance }: NodeFacts): string | null {
   if (online === false) return migrationCheckMessages.targetOffline();
   return maintenance === true ? migrationCheckMessages.targetInMaintenance() : null;
 }
@@ -161,7 +161,7 @@ function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: st
   return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
 }
 
-function haObstacle(refusal: NodeRefusal | undefined): string | null {
+function haRuleBlocker(refusal: NodeRefusal | undefined): string | null {
   const blocking = refusal?.['blocking-ha-resources'] ?? [];
   const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
   if (apart.length > 0)

@@ -62,7 +62,7 @@ export interface Verb<Of extends Subject, Options> {
     sent: SentOperation | null,
   ): boolean | Promise<boolean>;
   /** Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does. */
-  obstacle(
+  blocker(
     subject: Of,
     options: Options,
     api: ClusterApi,

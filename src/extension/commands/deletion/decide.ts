@@ -4,7 +4,7 @@ import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import {
   approveConfirmation,
-  deletionObstacle,
+  approvalBlocker,
   executeConfirmation,
 } from '../../../ui/approvals/deletionConfirmations.ts';
 import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
@@ -156,7 +156,7 @@ async function choose(
   const chosen = await readChosen(views, address, verb);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callRequestServer(views, address, (intent) => intent.compareDeletion(address.requestId));
-  const obstacle = deletionObstacle(chosen.request, comparison);
-  if (obstacle !== null) throw new OperatorError(obstacle);
+  const blocker = approvalBlocker(chosen.request, comparison);
+  if (blocker !== null) throw new OperatorError(blocker);
   return chosen;
 }

@@ -87,12 +87,12 @@ async function chooseListed(
 ): Promise<string | undefined> {
   const [only, ...others] = rows;
   const chosen = isClearAlone && others.length === 0 ? only : await chooseOne(rows, words);
-  if (chosen !== undefined && chosen.obstacle !== null)
+  if (chosen !== undefined && chosen.blocker !== null)
     throw new OperatorError(
       operationCommandMessages.choiceUnavailable({
         operation: words.title,
         choice: chosen.label,
-        problem: chosen.obstacle,
+        problem: chosen.blocker,
       }),
     );
   return chosen?.value;

@@ -34,13 +34,13 @@ describe('starting a guest that is still running', () => {
   it('is sent when HA was asked to stop the guest', async () => {
     const api = cluster('stopped');
     assert.equal(await start.isSo(running(true), {}, api, null), false);
-    assert.equal(await start.obstacle(running(true), {}, api), null);
+    assert.equal(await start.blocker(running(true), {}, api), null);
   });
 
   it('is blocked while a guest without HA is shutting down', async () => {
     const api = cluster('started', 'qmshutdown');
     assert.equal(await start.isSo(running(false), {}, api, null), false);
-    assert.deepEqual(await start.obstacle(running(false), {}, api), {
+    assert.deepEqual(await start.blocker(running(false), {}, api), {
       code: 'guest_stopping',
       message: guestStepMessages.shuttingDown({ vmid: 101 }),
     });

@@ -10,7 +10,7 @@ import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewM
 import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
 import {
   approveConfirmation,
-  deletionObstacle,
+  approvalBlocker,
   executeConfirmation,
 } from '../../../../src/ui/approvals/deletionConfirmations.ts';
 import { type DeletionFacts, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
@@ -233,21 +233,21 @@ describe('the page of an approval request', () => {
   });
 
   it('blocks approval unless the live guest is the requested one', () => {
-    const obstacle = (fields: Record<string, unknown>) => deletionObstacle(requestWith(), compared(fields));
+    const blocker = (fields: Record<string, unknown>) => approvalBlocker(requestWith(), compared(fields));
     const changes = [{ key: 'name', when_asked: 'db-01', now: 'payroll-prod' }];
-    assert.equal(obstacle({ live: 'same' }), null);
-    assert.equal(obstacle({ live: 'changed', changes, material: false }), null);
+    assert.equal(blocker({ live: 'same' }), null);
+    assert.equal(blocker({ live: 'changed', changes, material: false }), null);
     const changed = approvalViewMessages.guestChanged({ guest, keys: 'name' });
-    assert.equal(obstacle({ live: 'changed', changes, material: true }), changed);
-    assert.equal(obstacle({ live: 'changed', changes }), changed, 'a server that does not report `material`');
+    assert.equal(blocker({ live: 'changed', changes, material: true }), changed);
+    assert.equal(blocker({ live: 'changed', changes }), changed, 'a server that does not report `material`');
     assert.match(
-      obstacle({ live: 'replaced' }) ?? '',
+      blocker({ live: 'replaced' }) ?? '',
       messagePattern(approvalViewMessages.guestReplaced, { guest }),
     );
-    assert.equal(obstacle({ live: 'gone' }), approvalViewMessages.guestDeleted({ guest }));
+    assert.equal(blocker({ live: 'gone' }), approvalViewMessages.guestDeleted({ guest }));
     for (const live of ['unknown', 'word of tomorrow'])
       assert.match(
-        obstacle({ live }) ?? '',
+        blocker({ live }) ?? '',
         messagePattern(approvalViewMessages.comparisonFailed, { guest }),
       );
   });

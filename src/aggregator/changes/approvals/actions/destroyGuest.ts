@@ -41,7 +41,7 @@ export const destroyGuest: GuardedAction = {
     return clones.length === 0 ? null : { code: 'template_in_use', message: neededBy(vmid, clones) };
   },
 
-  obstacle({ cluster, vmid }, live) {
+  blocker({ cluster, vmid }, live) {
     return Promise.resolve(
       live.status === 'stopped'
         ? null

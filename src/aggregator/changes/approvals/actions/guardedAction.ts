@@ -13,7 +13,7 @@ import { approvedActionMessages } from './approvedActionMessages.ts';
 /** The interface of actions that require approval by a second person. */
 
 /** Why an action is not possible for a guest now, as a code and a sentence. */
-export interface Obstacle {
+export interface ApprovalBlocker {
   readonly code: string;
   readonly message: string;
 }
@@ -64,9 +64,9 @@ export interface GuardedAction {
   /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
   findTarget(cluster: IntentCluster, wish: ActionWish): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */
-  requestBlocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
+  requestBlocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Returns what prevents executing the action now. */
-  obstacle(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
+  blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Lists the side effects for the approver; `null` when they cannot be read. */
   consequences(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<TakenAlong[] | null>;
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */

@@ -72,10 +72,10 @@ export const rollBackGuest: GuardedAction = {
     };
   },
 
-  requestBlocker: (subject, live, cluster) => rollBackGuest.obstacle(subject, live, cluster),
+  requestBlocker: (subject, live, cluster) => rollBackGuest.blocker(subject, live, cluster),
 
   /** Checks that the snapshot is still the requested one, because its name may have been reused. */
-  async obstacle(subject, _live, { api }) {
+  async blocker(subject, _live, { api }) {
     const { cluster, vmid, target } = subject;
     const named = target?.name ?? '';
     const snapshots = await readSnapshots(api, subject);

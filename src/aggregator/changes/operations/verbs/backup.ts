@@ -23,7 +23,7 @@ export const backup = guestVerb(declared, {
     return matching.length === 1 ? (matching[0] ?? null) : null;
   },
 
-  obstacle: (guest, { mode }) =>
+  blocker: (guest, { mode }) =>
     misfit(declared, guest) ??
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {

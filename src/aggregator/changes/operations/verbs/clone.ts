@@ -31,7 +31,7 @@ export const clone = guestVerb(declared, {
   identify: async (upids, { node, kind }, _options, api, { newVmid }) =>
     newVmid === null ? null : identifyCloneTask(api, { node, kind, vmid: newVmid }, upids),
 
-  async obstacle(guest, { linked }, api) {
+  async blocker(guest, { linked }, api) {
     const { node, kind, vmid } = guest;
     const unfit = misfit(declared, guest);
     if (unfit !== null) return unfit;

@@ -77,7 +77,7 @@ export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>>
   whyGivenUp: (resource, _options, api, sent) => whyHaGaveUp(resource, resource.haState, api, sent),
   isSo: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isAsWished(resource, api),
-  obstacle: ({ isTemplate, vmid }) =>
+  blocker: ({ isTemplate, vmid }) =>
     isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
   async call({ sid, vmid }, { state, ...settings }, { api }) {
     // Default to the current power state, because HA would otherwise start or stop the guest.
@@ -98,7 +98,7 @@ export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_
   // While HA is disarmed, the resource's status row is not removed.
   isSo: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
   isSettled: hasNodeLetGo,
-  obstacle: () => null,
+  blocker: () => null,
   call: ({ sid }) => ({ removes: `/cluster/ha/resources/${sid}` }),
 };
 
@@ -113,7 +113,7 @@ export const setHaState: Verb<OperatedResource, HaResourceVerbOptions<'set_ha_st
   isSettled: (resource, first, { state }) => state !== 'ignored' || hasNodeLetGo(resource, first),
   isSo: (resource, { state }, api) =>
     resource.entry !== null && wishOf(resource.entry) === state && isAsWished(resource, api),
-  obstacle: (resource, { state }) =>
+  blocker: (resource, { state }) =>
     notManaged(resource) ??
     (state === 'disabled' || resource.haState !== 'error'
       ? null
@@ -151,7 +151,7 @@ export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets
   already: () => haStepMessages.settingsUnchanged(),
   isNoted: hasSettings,
   isSo: (resource, options, _api, sent) => hasSettings(resource, options, sent),
-  obstacle: notManaged,
+  blocker: notManaged,
   call({ sid, entry }, options) {
     const emptied = (['group', 'comment'] as const).filter(
       (key) => options[key]?.trim() === '' && entry?.[key] != null,
@@ -187,7 +187,7 @@ function moveByHa(
         guest?.node === target && haState !== 'error' && (haState !== 'started' || guest.status !== 'stopped')
       );
     },
-    async obstacle(resource, options, api) {
+    async blocker(resource, options, api) {
       const { vmid, haState, entry } = resource;
       const first = notManaged(resource);
       if (first !== null) return first;
@@ -201,7 +201,7 @@ function moveByHa(
       const guest = await readOperatedGuest(api, vmid);
       return guest === null
         ? { code: 'guest_gone', message: haStepMessages.guestGone({ vmid }) }
-        : migrate.obstacle(guest, options, api);
+        : migrate.blocker(guest, options, api);
     },
     call: ({ sid }, { target }) => ({
       path: `/cluster/ha/resources/${sid}/${order}`,

@@ -16,7 +16,7 @@ export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
   already: () => haStepMessages.alreadyArmed(),
   taskTypes: [],
   isSo: ({ arming }) => arming === 'armed' || arming === 'standby',
-  obstacle: (stack) => (stack.arming === null ? notOffered : null),
+  blocker: (stack) => (stack.arming === null ? notOffered : null),
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
@@ -28,7 +28,7 @@ export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = 
   // Disarming waits for migrations and recoveries to finish.
   progress: ({ arming }) => (arming === 'disarming' ? { taskTypes: [] } : null),
   isSo: ({ arming, disarmMode }, { mode }) => arming === 'disarmed' && disarmMode === mode,
-  obstacle(stack, { mode }) {
+  blocker(stack, { mode }) {
     const { arming, disarmMode } = stack;
     if (arming === null) return notOffered;
     return disarmMode !== null && disarmMode !== mode

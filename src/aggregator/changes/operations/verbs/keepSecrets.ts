@@ -24,8 +24,8 @@ export function keepingSecrets<
     isSo: (subject, options, ...rest) => verb.isSo(subject, restored(subject, options), ...rest),
     isNoted: (subject, options, ...rest) =>
       verb.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
-    obstacle: async (subject, options, ...rest) =>
-      (await verb.obstacle(subject, options, ...rest)) ??
+    blocker: async (subject, options, ...rest) =>
+      (await verb.blocker(subject, options, ...rest)) ??
       (commentOf(subject, options) === null ? redactedTextRefusal : null),
     call: (subject, options, ...rest) => verb.call(subject, restored(subject, options), ...rest),
   };

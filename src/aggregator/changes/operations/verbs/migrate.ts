@@ -30,7 +30,7 @@ export const migrate = guestVerb(declared, {
 
   wayOut: (guest, _options, sent) => leftLocked(declared, guest) ?? afterFailedMove(guest, sent),
 
-  async obstacle(guest, { target }, api) {
+  async blocker(guest, { target }, api) {
     const { vmid, lock } = guest;
     if (lock !== null)
       return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
@@ -39,16 +39,16 @@ export const migrate = guestVerb(declared, {
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
     const unfit = misfit(declared, guest);
     if (unfit !== null) return unfit;
-    const { obstacle, targets } = await readMigration(api, guest, { target });
-    if (obstacle !== null) return obstacle;
+    const { blocker, targets } = await readMigration(api, guest, { target });
+    if (blocker !== null) return blocker;
     const to = targets.find(({ node }) => node === target);
-    if (to?.obstacle === null) return null;
+    if (to?.blocker === null) return null;
     return {
       code: 'target_not_allowed',
       message:
         to === undefined
           ? operationStepMessages.noSuchNode({ node: target })
-          : migrationCheckMessages.targetBlocked({ node: target, blocker: to.obstacle }),
+          : migrationCheckMessages.targetBlocked({ node: target, blocker: to.blocker }),
     };
   },
 
@@ -61,7 +61,7 @@ export const migrate = guestVerb(declared, {
 
   choices: {
     async target(guest, { api }) {
-      const { obstacle, targets, hasLocalDisks } = await readMigration(api, guest);
+      const { blocker, targets, hasLocalDisks } = await readMigration(api, guest);
       const how = [
         ...(guest.kind === 'qemu' && guest.status !== 'stopped'
           ? [migrationCheckMessages.liveMigration()]
@@ -69,15 +69,15 @@ export const migrate = guestVerb(declared, {
         ...(hasLocalDisks ? [migrationCheckMessages.copiesDisks()] : []),
       ];
       return {
-        obstacle: obstacle?.message ?? null,
+        obstacle: blocker?.message ?? null,
         // Sort by free memory, with blocked nodes last.
         choices: [...targets]
           .sort(
             (a, b) =>
-              Number(a.obstacle !== null) - Number(b.obstacle !== null) ||
+              Number(a.blocker !== null) - Number(b.blocker !== null) ||
               (b.memoryFreeAfterBytes ?? -1) - (a.memoryFreeAfterBytes ?? -1),
           )
-          .map(({ node, obstacle: against, memoryFreeAfterBytes: free, caution }) => ({
+          .map(({ node, blocker: against, memoryFreeAfterBytes: free, caution }) => ({
             value: node,
             detail: [memoryWords(free), ...how, ...(caution === null ? [] : [caution])].join(' · '),
             is_doubtful: (free !== null && free < 0) || caution !== null,

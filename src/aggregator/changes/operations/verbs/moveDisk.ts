@@ -117,7 +117,7 @@ export const moveDisk = guestVerb(declared, {
     guest.lock === null &&
     (await readDisks(api, guest)).some((one) => one.key === disk && one.storage === storage),
 
-  async obstacle(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
+  async blocker(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
     const first = misfit(declared, guest) ?? inUse(guest);
     if (first !== null) return first;
     const disk = (await readDisks(api, guest)).find((one) => one.key === key);
@@ -148,10 +148,10 @@ export const moveDisk = guestVerb(declared, {
 
   choices: {
     async disk(guest, { api }) {
-      const obstacle = inUse(guest)?.message ?? null;
+      const blocker = inUse(guest)?.message ?? null;
       const [disks, uses] = await Promise.all([readDisks(api, guest), readUses(api, guest)]);
       return {
-        obstacle: obstacle ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
+        obstacle: blocker ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
         choices: disks.map(({ key, sizeBytes, storage, volume }) => ({
           value: key,
           detail:
@@ -167,9 +167,9 @@ export const moveDisk = guestVerb(declared, {
     },
     async storage(guest, { api, chosen }) {
       const disk = (await readDisks(api, guest)).find(({ key }) => key === chosen.disk);
-      const { obstacle, choices } = await listTargets(api, guest, disk);
+      const { obstacle: blocker, choices } = await listTargets(api, guest, disk);
       return {
-        obstacle,
+        obstacle: blocker,
         choices: choices
           .map((choice) =>
             choice.value === disk?.storage

@@ -28,7 +28,7 @@ export const rebootNode: Plain = {
   timeoutMs,
   isSo: ({ isOnline, uptimeS }, _options, _api, sent) =>
     sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.sinceS,
-  obstacle: offline,
+  blocker: offline,
   call: (node) => call(node, 'status', { command: 'reboot' }),
 };
 
@@ -38,7 +38,7 @@ export const shutDownNode: Plain = {
   taskTypes: [],
   timeoutMs,
   isSo: ({ isOnline }) => isOnline === false,
-  obstacle: offline,
+  blocker: offline,
   call: (node) => call(node, 'status', { command: 'shutdown' }),
 };
 
@@ -48,6 +48,6 @@ export const wakeNode: Plain = {
   taskTypes: [],
   timeoutMs,
   isSo: ({ isOnline }) => isOnline === true,
-  obstacle: () => null,
+  blocker: () => null,
   call: (node) => call(node, 'wakeonlan'),
 };

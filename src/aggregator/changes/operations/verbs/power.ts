@@ -84,7 +84,7 @@ export const start = guestVerb(declared.start, {
     !(await isToBeStopped(guest, api)) &&
     !(sent === null && (await hasQueuedStop(guest, api))) &&
     hasHaFinished(guest, api, sent),
-  async obstacle(guest, _options, api) {
+  async blocker(guest, _options, api) {
     // HA starts it again on request, but a stop that it has not read yet would override that request.
     if (runs(guest))
       return (await isToBeStopped(guest, api))
@@ -103,7 +103,7 @@ export const shutdown = guestVerb(declared.shutdown, {
   ...throughHa,
   isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
-  obstacle(guest) {
+  blocker(guest) {
     if (guest.status === 'paused')
       return {
         code: 'guest_paused',
@@ -124,7 +124,7 @@ export const shutdown = guestVerb(declared.shutdown, {
 export const stop = guestVerb(declared.stop, {
   ...throughHa,
   isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
-  obstacle: (guest) => (isOff(guest) ? null : misfit(declared.stop, guest)),
+  blocker: (guest) => (isOff(guest) ? null : misfit(declared.stop, guest)),
   // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
   more: async (guest, _options, { api }) =>
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},

@@ -79,7 +79,7 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
       ...common,
       done: () => haStepMessages.sectionCreated(),
       already: () => haStepMessages.sectionAlreadyCreated(),
-      obstacle: (section, options) =>
+      blocker: (section, options) =>
         closed(section) ??
         (section.entry === null
           ? null
@@ -95,7 +95,7 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
       ...common,
       done: () => haStepMessages.sectionChanged(),
       already: () => haStepMessages.sectionUnchanged(),
-      obstacle: (section, options) =>
+      blocker: (section, options) =>
         closed(section) ??
         (section.entry === null
           ? {
@@ -120,7 +120,7 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
       isIdempotent: true,
       isSo: isGone,
       isNoted: isGone,
-      obstacle: (section, seen) => closed(section) ?? overtaken(section, seen) ?? words.keeps(section),
+      blocker: (section, seen) => closed(section) ?? overtaken(section, seen) ?? words.keeps(section),
       call: ({ name }) => ({ removes: itemPath(name) }),
     },
   };

@@ -15,7 +15,7 @@ export const snapshot = guestVerb(declared.snapshot, {
     sent !== null &&
     (await readSnapshots(api, guest)).some((one) => one.name === name && one.snapstate === null),
 
-  async obstacle(guest, { name, with_memory: withMemory }, api) {
+  async blocker(guest, { name, with_memory: withMemory }, api) {
     const { vmid, kind } = guest;
     const unfit = misfit(declared.snapshot, guest);
     if (unfit !== null) return unfit;
