@@ -74,12 +74,12 @@ export interface IntentClient {
   /** Starts a run and returns immediately. Repeating a `runUuid` returns the same run. */
   apply(
     cluster: string,
-    order: { readonly runUuid: string; readonly diffs: readonly IntentDiff[]; readonly planHash: string },
+    request: { readonly runUuid: string; readonly diffs: readonly IntentDiff[]; readonly planHash: string },
   ): Promise<IntentRun>;
   /** Starts a run of operations and returns immediately. Repeating a `runUuid` returns the same run. */
   operate(
     cluster: string,
-    order: {
+    request: {
       readonly runUuid: string;
       readonly steps: readonly OperateStep[];
       readonly atOnce?: number;

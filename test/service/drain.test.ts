@@ -44,7 +44,7 @@ describe('draining a node with 40 guests', () => {
       if (verb === 'migrate') return [{ verb, vmid, options: { target } }];
       return verb === 'shutdown' ? [{ verb, vmid }] : [];
     });
-    const order = runOf(service, toDo, { atOnce: 2 });
+    const changeRequest = runOf(service, toDo, { atOnce: 2 });
     let maxConcurrent = 0;
     const step = service.simulator.world.onDidChange;
     service.simulator.world.onDidChange = () => {
@@ -54,9 +54,9 @@ describe('draining a node with 40 guests', () => {
       );
       maxConcurrent = Math.max(maxConcurrent, busy.length);
     };
-    assert.equal((await service.request('mira', 'POST', order.route, order.body)).status, 202);
+    assert.equal((await service.request('mira', 'POST', changeRequest.route, changeRequest.body)).status, 202);
     await service.opened[0]?.runsEnded();
-    const ends = await eventually(order.ends, (found) => found !== null);
+    const ends = await eventually(changeRequest.ends, (found) => found !== null);
     assert.deepEqual(
       ends?.filter(({ outcome }) => outcome !== 'done').map(({ message }) => message),
       [],

@@ -40,10 +40,10 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         const board = service.simulator.faults.get(cluster);
         if (fault === 'lostReply') board?.set({ kind: fault });
         else if (fault !== null) faults.add({ ...fault, times: 1 });
-        const order = runOf(service, [step], { cluster });
-        await service.request('mira', 'POST', order.route, order.body);
+        const changeRequest = runOf(service, [step], { cluster });
+        await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
         await service.opened[0]?.runsEnded();
-        const [reported] = (await eventually(order.ends, (found) => found !== null)) ?? [];
+        const [reported] = (await eventually(changeRequest.ends, (found) => found !== null)) ?? [];
         board?.set({ kind: 'none' });
         assert.deepEqual(faults.list, [], what);
         const wanted = isDone() ? 'done' : 'refused';

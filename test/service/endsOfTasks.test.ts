@@ -3,7 +3,7 @@ import type { Outcome } from '../../src/contract/intent/outcome.ts';
 import type { TaskFault } from '../../src/simulator/faults/taskFault.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
-import { type Order, type Reported, type Sent, sentForGuests, type Truth } from './sentToProxmox.ts';
+import { type ChangeRequest, type Reported, type Sent, sentForGuests, type Truth } from './sentToProxmox.ts';
 
 /** The outcomes that may be reported for each actual state. */
 const fitting: Readonly<Record<Truth, readonly Outcome[]>> = {
@@ -69,12 +69,12 @@ describe('the result of every guest change sent to Proxmox', () => {
   const firstVmid = 3_000;
   afterEach(() => service.stop());
 
-  const endOf = async (order: Order): Promise<Reported> => {
-    const answer = await service.request(order.person, 'POST', order.route, order.body);
+  const endOf = async (changeRequest: ChangeRequest): Promise<Reported> => {
+    const answer = await service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
     // A request may stay approved after Proxmox rejected its call.
     if (answer.status >= 400) return { status: 'failed', outcome: 'refused', message: answer.text };
     await service.opened[0]?.runsEnded();
-    const [reported] = (await eventually(order.ends, (ends) => ends !== null)) ?? [];
+    const [reported] = (await eventually(changeRequest.ends, (ends) => ends !== null)) ?? [];
     assert.ok(reported);
     return reported;
   };
@@ -105,8 +105,8 @@ describe('the result of every guest change sent to Proxmox', () => {
       const wrong = await Promise.all(
         cases.map(async ({ what, one, vmid: own }) => {
           const reported = await (one.takesNumber
-            ? inTurn(() => endOf(one.order(own)))
-            : endOf(one.order(own)));
+            ? inTurn(() => endOf(one.changeRequest(own)))
+            : endOf(one.changeRequest(own)));
           const truth = one.truth(own);
           return isTrue(reported, truth)
             ? []

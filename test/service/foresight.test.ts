@@ -186,7 +186,7 @@ describe('a predicted drain', () => {
     maintenanceReadinessSchema.parse(
       (await foresee(service, '/fleet/maintenance-readiness', { cluster: 'lab', node })).body,
     );
-  const order = async (path: string, body: object): Promise<void> => {
+  const sendCommand = async (path: string, body: object): Promise<void> => {
     const { url, token } = service.simulator.admin;
     const reply = await fetch(`${url}/clusters/lab/nodes/${path}`, {
       method: 'POST',
@@ -201,7 +201,7 @@ describe('a predicted drain', () => {
     assert.equal(foreseen.isExact, true, foreseen.unknowns.join());
     const moves = foreseen.resources.filter(({ fate }) => fate === 'moves');
     assert.ok(moves.length > 0);
-    await order('pve2/maintenance', { enabled: true });
+    await sendCommand('pve2/maintenance', { enabled: true });
     const { drain } = await eventually(
       () => ready('pve2'),
       (reported) => reported.drain.state === 'drained' && reported.drain.moved !== null,
@@ -215,7 +215,7 @@ describe('a predicted drain', () => {
         .sort(),
       moves.map(({ sid, to }) => [sid, to]).sort(),
     );
-    await order('pve2/power', { on: false });
+    await sendCommand('pve2/power', { on: false });
     const off = await eventually(
       () => ready('pve2'),
       (reported) => reported.drain.state !== 'drained',

@@ -219,8 +219,8 @@ describe('HA operations on simulated clusters', () => {
     assert.equal(world('prod').store.managerStatus?.disarm?.state, 'disarmed');
     assert.equal((await disarm('freeze'))[0], 'skipped');
     assert.deepEqual((await disarm('ignore')).slice(0, 2), ['failed', 'ha_disarmed']);
-    const order = { verb: 'set_ha_state', vmid: 1021, options: { state: 'stopped' } };
-    assert.deepEqual((await operate('prod', order)).slice(0, 2), ['failed', 'ha_disarmed']);
+    const changeRequest = { verb: 'set_ha_state', vmid: 1021, options: { state: 'stopped' } };
+    assert.deepEqual((await operate('prod', changeRequest)).slice(0, 2), ['failed', 'ha_disarmed']);
     assert.equal((await operate('prod', { verb: 'arm_ha' }))[0], 'succeeded');
     assert.equal(world('prod').store.managerStatus?.disarm, undefined);
     assert.equal((await operate('prod', { verb: 'arm_ha' }))[0], 'skipped');

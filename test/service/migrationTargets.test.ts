@@ -50,9 +50,9 @@ describe('migration targets', () => {
       : [];
   };
   const migrate = async (vmid: number, target: string) => {
-    const order = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
-    await service.request('mira', 'POST', order.route, order.body);
-    const ends = await eventually(order.ends, (found) => found !== null);
+    const changeRequest = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
+    await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
+    const ends = await eventually(changeRequest.ends, (found) => found !== null);
     return [ends?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
   };
 

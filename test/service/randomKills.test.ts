@@ -17,7 +17,7 @@ import { putGuest } from '../support/putGuest.ts';
 import { configFor } from './harness.ts';
 import { type Answer, type IntentService, people, switchOn } from './intentHarness.ts';
 import {
-  type Order,
+  type ChangeRequest,
   type Reported,
   runOf,
   type Sent,
@@ -49,7 +49,7 @@ interface Part {
 /** One request, with its steps in order. */
 interface Scene {
   readonly name: string;
-  readonly order: Order;
+  readonly changeRequest: ChangeRequest;
   readonly parts: readonly Part[];
   /** Maximum number of tasks of one type per guest. */
   readonly maxTasks: number;
@@ -204,10 +204,10 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const [first] = own;
       assert.ok(first);
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
-      const order =
-        own.length === 1 ? first.sent.order(first.vmid) : runOf({ simulator, request: send }, steps, { atOnce: 2 });
+      const changeRequest =
+        own.length === 1 ? first.sent.changeRequest(first.vmid) : runOf({ simulator, request: send }, steps, { atOnce: 2 });
       const checkedParts = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
-      return { name, order, parts: checkedParts, maxTasks: 1 };
+      return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
     const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scene => {
@@ -230,7 +230,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const parts = names.map((name): Part => ({ vmid, truth: () => (exists(name) ? 'wanted' : 'before') }));
       return {
         name: `${verb} twice on one ${type} guest`,
-        order: runOf({ simulator, request: send }, steps),
+        changeRequest: runOf({ simulator, request: send }, steps),
         parts,
         maxTasks: 2,
       };
@@ -244,7 +244,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
         Object.entries(sent).filter(([what]) => /^(?:destroying|rolling)/.test(what)),
       );
       const kind = seed % 4;
-      const { name, order, parts, maxTasks } = await (kind === 0
+      const { name, changeRequest, parts, maxTasks } = await (kind === 0
         ? scene('a drain', drain)
         : kind === 1
           ? scene(guarded[0], [guarded])
@@ -265,7 +265,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const max = what === 'writes' ? 1 : maxRequests;
       const requests = random.between(1, max * (kind === 0 ? 3 : parts.length));
       const died = killAfter(requests, what, random.between(0, 20));
-      const answer = send(order.person, 'POST', order.route, order.body).then(
+      const answer = send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body).then(
         ({ status }) => status,
         () => null,
       );
@@ -274,7 +274,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
         while (
           child.exitCode === null &&
           child.signalCode === null &&
-          (await order.ends().catch(() => null)) === null
+          (await changeRequest.ends().catch(() => null)) === null
         )
           await wait(50);
         child.kill('SIGKILL');
@@ -286,10 +286,10 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       endLeases();
       await start();
       // Retry after a lost response, as the extension does.
-      if ((await answer) === null) await send(order.person, 'POST', order.route, order.body);
+      if ((await answer) === null) await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
       let ends: readonly Reported[] | null = null;
       for (let check = 0; ends === null && check < 1_200; check += 1) {
-        ends = await order.ends();
+        ends = await changeRequest.ends();
         if (ends !== null) break;
         await wait(50);
         if (check <= 40 || parts.length > 1 || !parts.some((part) => isRecovering(part.vmid))) continue;

@@ -263,9 +263,9 @@ describe('rolling back a snapshot with two people', () => {
     const { outcome } = await ended(id);
     assert.equal(outcome, 'done');
     const { counts } = service.simulator.requests.get('lab') ?? {};
-    const orders = Object.entries(counts?.byPath ?? {}).filter(([path]) => path.includes('/rollback'));
+    const writeCalls = Object.entries(counts?.byPath ?? {}).filter(([path]) => path.includes('/rollback'));
     assert.deepEqual(
-      orders.map(([, count]) => count),
+      writeCalls.map(([, count]) => count),
       [1],
     );
   });

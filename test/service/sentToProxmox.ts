@@ -20,7 +20,7 @@ export type Truth = 'before' | 'wanted' | 'waiting' | 'between';
 export type Reported = Pick<RunItem, 'status' | 'outcome' | 'message'>;
 
 /** A request to the aggregator that causes a call to Proxmox. */
-export interface Order {
+export interface ChangeRequest {
   readonly person: Person;
   readonly route: string;
   readonly body: object;
@@ -46,7 +46,7 @@ export interface Sent {
   readonly takesNumber?: true;
   /** Creates the guest that the case acts on. */
   prepare(vmid: number): void | Promise<void>;
-  order(vmid: number): Order;
+  changeRequest(vmid: number): ChangeRequest;
   /** Returns the operation as a step, for runs with several steps. */
   step?(vmid: number): OperateStep;
   truth(vmid: number): Truth;
@@ -86,7 +86,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
           started.set(vmid, known(vmid).startedAtMs);
         },
         step,
-        order: (vmid) => runOf(service, [step(vmid)]),
+        changeRequest: (vmid) => runOf(service, [step(vmid)]),
         truth(vmid) {
           const guest = known(vmid);
           if (guest.lock !== null) return 'between';
@@ -163,7 +163,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
   ): Sent => ({
     by: 'task',
     prepare: () => {},
-    order: (vmid) => applied(service, diff(vmid)),
+    changeRequest: (vmid) => applied(service, diff(vmid)),
     ...rest,
   });
   const isMade = (vmid: number): Truth => {
@@ -229,7 +229,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         assert.equal((await service.request('tom', 'POST', `${path}/approve`, target(vmid))).status, 200);
         requests.set(vmid, path);
       },
-      order(vmid) {
+      changeRequest(vmid) {
         const path = requests.get(vmid) ?? '';
         return {
           person: 'tom',
@@ -281,7 +281,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
   const plain = (name: OperateStep['verb'], status: string, isSo: (guest: GuestWorld) => boolean): Sent => ({
     by: 'task',
     prepare: (vmid) => put({ vmid, status }),
-    order: (vmid) => runOf(service, [{ verb: name, vmid }]),
+    changeRequest: (vmid) => runOf(service, [{ verb: name, vmid }]),
     truth: (vmid) => (isSo(known(vmid)) ? 'wanted' : 'before'),
   });
   return {
@@ -371,7 +371,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         put({ vmid });
         known(vmid).pending.set('cores', '7');
       },
-      order: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
+      changeRequest: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
       truth: (vmid) => (known(vmid).pending.has('cores') ? 'before' : 'wanted'),
     },
     'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
@@ -400,7 +400,7 @@ function sentForHa(service: ServiceClient, put: PutGuest): Readonly<Record<strin
         return status?.state === state && (state !== 'started' || Boolean(status.running));
       });
     },
-    order: (vmid) => runOf(service, [{ ...step, vmid }]),
+    changeRequest: (vmid) => runOf(service, [{ ...step, vmid }]),
     truth: (vmid) => (isSo(vmid) ? 'wanted' : 'before'),
   });
   const started = { ha: { state: 'started' } } as const;
@@ -440,7 +440,7 @@ export function runOf(
   service: ServiceClient,
   steps: readonly OperateStep[],
   { cluster = 'lab', atOnce = 1 }: { readonly cluster?: string; readonly atOnce?: number } = {},
-): Order {
+): ChangeRequest {
   const uuid = randomUUID();
   return {
     person: 'mira',
@@ -451,7 +451,7 @@ export function runOf(
 }
 
 /** Returns a request that applies a document with one change. */
-export function applied(service: ServiceClient, diff: object): Order {
+export function applied(service: ServiceClient, diff: object): ChangeRequest {
   const uuid = randomUUID();
   return {
     person: 'mira',

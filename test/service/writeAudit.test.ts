@@ -17,7 +17,7 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
-import { applied, type Order, runOf, sentForGuests, worldOf } from './sentToProxmox.ts';
+import { applied, type ChangeRequest, runOf, sentForGuests, worldOf } from './sentToProxmox.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -57,7 +57,7 @@ class WriteTour {
     for (const [name, sent] of Object.entries(sentForGuests(this.#service))) {
       const vmid = this.#nextVmid++;
       await sent.prepare(vmid);
-      await this.#complete(sent.order(vmid), name);
+      await this.#complete(sent.changeRequest(vmid), name);
     }
   }
 
@@ -159,20 +159,20 @@ class WriteTour {
     return this.#complete(runOf(this.#service, steps, { cluster }), steps.map(({ verb }) => verb).join());
   }
 
-  async #complete(order: Order, name: string): Promise<void> {
-    const { status, text } = await this.#service.request(order.person, 'POST', order.route, order.body);
+  async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
+    const { status, text } = await this.#service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
     assert.ok(status < 300, `${name}: ${text}`);
-    const results = await eventually(order.ends, (ends) => ends !== null);
+    const results = await eventually(changeRequest.ends, (ends) => ends !== null);
     for (const result of results ?? [])
       assert.match(result.status, /^(?:succeeded|delete-pending-approval)$/, `${name}: ${result.message}`);
     const {
       steps = [],
       diffs = [],
       action = 'destroy',
-    } = order.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
+    } = changeRequest.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
     for (const { verb } of steps) this.performed.add(verb);
     for (const { op } of diffs) this.performed.add(op);
-    if (order.route.endsWith('/execute')) this.performed.add(action);
+    if (changeRequest.route.endsWith('/execute')) this.performed.add(action);
   }
 }
 

@@ -73,7 +73,7 @@ export class CleanupScheduler implements Disposable {
     );
     await this.#each(
       'interrupted executions',
-      () => store.deletions.ordered(),
+      () => store.deletions.listUnsent(),
       ({ id }) => `request ${id}`,
       (record) => executor.goOn(record),
     );

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 
 /** How long a repeated `Idempotency-Key` refers to the same run. */
-const sameOrderMs = 60_000;
+const idempotencyWindowMs = 60_000;
 
 interface StoredRuns {
   find(name: string): Promise<{ readonly run: { readonly created_at_ms: number } } | null>;
@@ -14,12 +14,12 @@ interface StoredRuns {
  * @param clock the clock that timestamps runs. A run more than a minute in the future predates a clock change.
  * @param requestKey `null` always returns a new ID.
  */
-export async function runName(runs: StoredRuns, clock: Clock, order: string | null): Promise<string> {
-  if (order === null) return randomUUID();
-  const digest = createHash('sha256').update(order).digest('hex').slice(0, 32);
+export async function runName(runs: StoredRuns, clock: Clock, requestKey: string | null): Promise<string> {
+  if (requestKey === null) return randomUUID();
+  const digest = createHash('sha256').update(requestKey).digest('hex').slice(0, 32);
   for (let count = 1; ; count += 1) {
     const name = `verb-${digest}-${count}`;
     const found = await runs.find(name);
-    if (found === null || Math.abs(clock.now() - found.run.created_at_ms) < sameOrderMs) return name;
+    if (found === null || Math.abs(clock.now() - found.run.created_at_ms) < idempotencyWindowMs) return name;
   }
 }

@@ -158,7 +158,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
     /** Returns the approved requests whose execution was requested, but not sent before an aggregator stopped. */
-    ordered: (): Promise<DeletionRecord[]> =>
+    listUnsent: (): Promise<DeletionRecord[]> =>
       records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
 
     /** Returns the executing requests whose lease has expired. */

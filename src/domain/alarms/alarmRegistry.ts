@@ -47,7 +47,7 @@ export class AlarmRegistry {
     const found = clusterAlarms(this.#source, clusterId, this.#clock.now());
     const entry = this.#source.clusterEntry(clusterId);
     const shared = entry === undefined ? [] : sharedAcknowledgements(this.#source, entry);
-    const alarms = inOrder(
+    const alarms = sortForDisplay(
       this.#withLastSeen(clusterId, this.#lasting(clusterId, found))
         .map((alarm) => this.#withTime(clusterId, alarm))
         .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, shared) })),
@@ -59,7 +59,7 @@ export class AlarmRegistry {
   }
 
   /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
-  inOrder(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
+  sortForDisplay(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
     if (this.#order?.entries === entries) return this.#order.ordered;
     const ranks = new Map(
       entries.map(({ id, connection }) => {
@@ -81,7 +81,7 @@ export class AlarmRegistry {
       .filter(({ connection }) => connection.store.list('clusters').size === 0)
       .flatMap((connection) => connectionAlarm(connection, nowMs) ?? [])
       .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, []) }));
-    return inOrder(
+    return sortForDisplay(
       [...this.#source.clusters().flatMap(({ id }) => this.of(id)), ...silent],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',
     );
@@ -138,7 +138,7 @@ export class AlarmRegistry {
       );
       return found;
     }
-    const headlines = inOrder(this.#lastSeen.get(clusterId) ?? [])
+    const headlines = sortForDisplay(this.#lastSeen.get(clusterId) ?? [])
       .filter((before) => !found.some(({ id }) => id === before.id))
       .map(staticHeadline);
     if (headlines.length === 0) return found;
@@ -183,7 +183,7 @@ export class AlarmRegistry {
 }
 
 /** Sorts alarms for display. Acknowledged alarms come after all others. */
-function inOrder(alarms: readonly Alarm[], isSimulated: (alarm: Alarm) => boolean = () => false): Alarm[] {
+function sortForDisplay(alarms: readonly Alarm[], isSimulated: (alarm: Alarm) => boolean = () => false): Alarm[] {
   const rank = ({ kind }: Alarm): number => alarmKinds.indexOf(kind);
   const quiet = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);
   return [...alarms].sort(

@@ -109,14 +109,14 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
         for (const id of this.clusterIdsOf(entry.id)) change.contexts.add(id);
       }
     }
-    this.forgetOrder();
+    this.invalidateOrder();
     this.#events.publish(change);
     this.#runTicks();
   }
 
   /** Returns all clusters: those with alarms first, simulated ones last, and otherwise by name. */
   override clusters(): readonly ClusterEntry[] {
-    return this.alarms.inOrder(super.clusters());
+    return this.alarms.sortForDisplay(super.clusters());
   }
 
   /** Returns the cluster that a record belongs to. It also accepts the id of a cluster. */
@@ -374,7 +374,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const offsetMs = opened.entry.connection.store.clockOffsetMs;
     if (Math.abs(offsetMs - opened.clockOffsetMs) > offsetToleranceMs) opened.clockOffsetMs = offsetMs;
     const change = newChange();
-    this.forgetOrder();
+    this.invalidateOrder();
     this.#apply(opened, step, change);
     this.#events.publish(change);
   }

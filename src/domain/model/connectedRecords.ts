@@ -166,7 +166,7 @@ export class ConnectedRecords {
   }
 
   /** Invalidates the sorted cluster list. Call it when clusters may have been added, removed or renamed. */
-  protected forgetOrder(): void {
+  protected invalidateOrder(): void {
     this.#order = null;
   }
 }

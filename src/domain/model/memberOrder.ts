@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { MemberKind } from './judgement.ts';
 
 /** Sorts ids of one kind for display: HA resources and guests by VMID, and all others by name. */
-export function inOrder(ids: Iterable<string>, kind: MemberKind): string[] {
+export function sortMemberIds(ids: Iterable<string>, kind: MemberKind): string[] {
   const list = [...ids];
   if (kind !== 'ha' && kind !== 'guest') return list.sort(compareNatural);
   const numbers = new Map(list.map((id) => [id, Number(/(?<!\d)\d+$/.exec(id)?.[0] ?? 0)]));

@@ -99,12 +99,12 @@ export function ruleWords(rule: HaRule): string {
   }
   if (rule.kind !== 'nodeAffinity' || rule.affinity === 'unknown') return rawType(rule);
   const describe = rule.affinity === 'negative' ? describeAvoidedNodes : describePreferredNodes;
-  return describe(rule.strict, nodeOrder(rule.nodes));
+  return describe(rule.strict, formatNodePriorities(rule.nodes));
 }
 
 /** Describes the constraint of a group: "Only on pve1", "Prefer pve1, then pve2". */
 export function groupWords({ restricted, nodes }: HaGroup): string {
-  return describePreferredNodes(restricted, nodeOrder(nodes));
+  return describePreferredNodes(restricted, formatNodePriorities(nodes));
 }
 
 function describePreferredNodes(isStrict: boolean | null, nodes: string): string {
@@ -122,7 +122,7 @@ function rawType(rule: HaRule): string {
 }
 
 /** Lists nodes by descending priority: "pve1, pve2, then pve3". Nodes with an unknown priority come last. */
-export function nodeOrder(nodes: readonly PrioritizedNode[]): string {
+export function formatNodePriorities(nodes: readonly PrioritizedNode[]): string {
   if (nodes.length === 0) return messages.noNodes();
   const namesAt = (priority: number | null): string =>
     nodes

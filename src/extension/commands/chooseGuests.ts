@@ -1,4 +1,4 @@
-import type { Order } from '../../ui/operations/whyOff.ts';
+import type { OperationCommand } from '../../ui/operations/whyOff.ts';
 import type { Services } from '../services.ts';
 import { knownRecordId } from './knownRecord.ts';
 
@@ -23,7 +23,7 @@ export async function chooseGuests(
   [argument, all]: readonly [unknown, unknown],
   narrowing: string,
   question: string,
-  order: Order,
+  operation: OperationCommand,
 ): Promise<string[]> {
   const { model } = services;
   const called = (Array.isArray(all) ? all : [argument]).flatMap((one) => {
@@ -33,7 +33,7 @@ export async function chooseGuests(
   if (called.length > 0) return called;
   const node = model.node(knownRecordId(model, argument) ?? '');
   const there = node === undefined ? narrowing : `${narrowing} node:"${node.name}"`;
-  const picked = await pickGuest(services, there, question, order);
+  const picked = await pickGuest(services, there, question, operation);
   return picked === undefined ? [] : [picked];
 }
 
@@ -42,9 +42,9 @@ export async function pickGuest(
   services: Services,
   narrowing: string,
   question: string,
-  order?: Order,
+  operation?: OperationCommand,
 ): Promise<string | undefined> {
   const { pickBySearch } = await import('./searchPick.ts');
-  const hit = await pickBySearch(services.model, narrowing, question, order);
+  const hit = await pickBySearch(services.model, narrowing, question, operation);
   return hit?.target.kind === 'guest' ? hit.target.guestId : undefined;
 }

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OperateRefusal } from '../../ui/operations/operateGate.ts';
-import { gateOf, type Order } from '../../ui/operations/whyOff.ts';
+import { gateOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
 import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
@@ -27,9 +27,9 @@ export function pickBySearch(
   model: FleetModel,
   narrowing: string,
   placeholder: string,
-  order?: Order,
+  operation?: OperationCommand,
 ): Promise<SearchHit | undefined> {
-  const pick = new SearchPick(model, narrowing, placeholder, order);
+  const pick = new SearchPick(model, narrowing, placeholder, operation);
   return pick.result;
 }
 
@@ -37,16 +37,16 @@ class SearchPick implements Disposable {
   readonly result: Promise<SearchHit | undefined>;
   readonly #model: FleetModel;
   readonly #narrowing: string;
-  readonly #order: Order | undefined;
+  readonly #operation: OperationCommand | undefined;
   readonly #pick = vscode.window.createQuickPick<HitItem>();
   readonly #owned = new DisposableStore();
   readonly #addresses: AddressSearch;
   #shown: SearchResult = { hits: [], total: 0, hint: null };
   #renewal: Disposable | null = null;
 
-  constructor(model: FleetModel, narrowing: string, placeholder: string, order: Order | undefined) {
+  constructor(model: FleetModel, narrowing: string, placeholder: string, operation: OperationCommand | undefined) {
     this.#model = model;
-    this.#order = order;
+    this.#operation = operation;
     this.#narrowing = narrowing;
     this.#addresses = this.#owned.add(new AddressSearch(model, systemClock, () => this.#renew()));
     this.#pick.placeholder = placeholder;
@@ -79,9 +79,9 @@ class SearchPick implements Disposable {
   #search(): SearchResult {
     const query = [this.#narrowing, this.#pick.value].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
-    const order = this.#order;
+    const operation = this.#operation;
     const whyOff = (id: string): OperateRefusal | null =>
-      order === undefined ? null : gateOf(this.#model, id)(order);
+      operation === undefined ? null : gateOf(this.#model, id)(operation);
     const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, whyOff);
     const hint = this.#addresses.hint;
     return hint === null ? result : { ...result, hint };

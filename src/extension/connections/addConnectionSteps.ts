@@ -74,7 +74,7 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
 export const useHttpsStep: Step = async (draft, position) =>
   settle(
     await showPickStep(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
-      ...ordered(draft.useHttps, {
+      ...currentFirst(draft.useHttps, {
         on: {
           label: tlsPromptMessages.useHttps(),
           description: `https://${draft.host}:${draft.port}`,
@@ -98,7 +98,7 @@ export const verifySslStep: Step = async (draft, position) =>
       ...(verifiesSsl(draft) === null
         ? [{ label: tlsPromptMessages.keepSettings(), description: mixedText(draft), value: 'keep' as const }]
         : []),
-      ...ordered(verifiesSsl(draft) ?? true, {
+      ...currentFirst(verifiesSsl(draft) ?? true, {
         on: {
           label: tlsPromptMessages.verify(),
           description: tlsPromptMessages.verifyDescription(),
@@ -214,6 +214,6 @@ function nodesFault(text: string): string | null {
 }
 
 /** Lists the current choice first, so that Enter keeps it. */
-function ordered<T>(current: boolean, choices: { readonly on: T; readonly off: T }): T[] {
+function currentFirst<T>(current: boolean, choices: { readonly on: T; readonly off: T }): T[] {
   return current ? [choices.on, choices.off] : [choices.off, choices.on];
 }

@@ -24,8 +24,8 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
   const newest = new Map<string, string>();
   return {
     plan: (cluster, diffs) => worded(intent.plan(cluster, diffs)),
-    apply: (cluster, order) => worded(intent.apply(cluster, order)),
-    operate: (cluster, order) => worded(intent.operate(cluster, order)),
+    apply: (cluster, request) => worded(intent.apply(cluster, request)),
+    operate: (cluster, request) => worded(intent.operate(cluster, request)),
     run: (runUuid) => worded(intent.run(runUuid)),
     cancelRun: (runUuid) => worded(intent.cancelRun(runUuid)),
     followRun: (runUuid, { onRun, onItem, onEnd }) =>

@@ -29,9 +29,9 @@ export interface WorldBehaviour {
   /** Cancels such work by its task. Returns false if there is none. */
   cancelTask(upid: string, nowMs: number): boolean;
   /** Queues a move for the HA manager, which performs it later or drops it. */
-  orderHaMove(order: 'migrate' | 'relocate', sid: string, target: string): void;
+  queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void;
   /** Queues a command for the HA manager to stop a resource; it drops the command for a frozen one. */
-  orderHaStop(sid: string, timeoutS: number): void;
+  queueHaStop(sid: string, timeoutS: number): void;
   /** Changes a resource's requested state, or forces its CRM state. */
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }, nowMs: number): void;
   /** Disarms the HA stack, on versions that support it. */

@@ -65,8 +65,8 @@ export function wantedVolume(volid: string): { readonly storage: string; readonl
 export function mainDisk(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk | undefined {
   const disks = disksOf(type, config);
   if (type === 'lxc') return disks.find(({ key }) => key === 'rootfs');
-  const order = /order=([^,]+)/.exec(config.get('boot') ?? '')?.[1]?.split(';') ?? [];
-  const first = order.map((key) => disks.find((disk) => disk.key === key)).find((disk) => disk !== undefined);
+  const command = /order=([^,]+)/.exec(config.get('boot') ?? '')?.[1]?.split(';') ?? [];
+  const first = command.map((key) => disks.find((disk) => disk.key === key)).find((disk) => disk !== undefined);
   return first ?? disks.find(({ key }) => /^(?:scsi|virtio|sata|ide)/.test(key));
 }
 

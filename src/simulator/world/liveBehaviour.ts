@@ -140,7 +140,7 @@ class LiveBehaviour implements WorldBehaviour {
         `Requesting HA migration for ${guest.type === 'qemu' ? 'VM' : 'CT'} ${vmid} to node ${target}`,
       );
       this.#cluster.tasks.finish(task, nowMs);
-      this.orderHaMove(guest.type === 'qemu' ? 'migrate' : 'relocate', sid, target);
+      this.queueHaMove(guest.type === 'qemu' ? 'migrate' : 'relocate', sid, target);
     }
     this.#cluster.revision += 1;
   }
@@ -153,11 +153,11 @@ class LiveBehaviour implements WorldBehaviour {
     return this.#jobs.cancel(upid, nowMs);
   }
 
-  orderHaMove(order: 'migrate' | 'relocate', sid: string, target: string): void {
-    this.#ha.queue.push(`${order} ${sid} ${target}`);
+  queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void {
+    this.#ha.queue.push(`${command} ${sid} ${target}`);
   }
 
-  orderHaStop(sid: string, timeoutS: number): void {
+  queueHaStop(sid: string, timeoutS: number): void {
     this.#ha.queue.push(`stop ${sid} ${timeoutS}`);
   }
 

@@ -22,7 +22,7 @@ export function requestHaStop(context: WriteContext, guest: GuestWorld, timeoutS
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${word(guest.type)} ${guest.vmid}`);
     needNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
-    context.live.behaviour.orderHaStop(sid, timeoutS);
+    context.live.behaviour.queueHaStop(sid, timeoutS);
   });
 }
 
@@ -45,7 +45,7 @@ export function requestHaMove(context: WriteContext, guest: GuestWorld, target: 
       );
       throw new Error(`command 'ha-manager ${command}' failed: exit code 2`);
     }
-    context.live.behaviour.orderHaMove('migrate', sid, target);
+    context.live.behaviour.queueHaMove('migrate', sid, target);
   });
 }
 

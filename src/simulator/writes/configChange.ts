@@ -120,9 +120,9 @@ function dropPending(guest: GuestWorld, key: string): void {
 /** Removes a deleted device from the boot order. */
 function dropFromBootOrder(guest: GuestWorld, key: string): void {
   const boot = guest.config.get('boot');
-  const order = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
-  if (order?.includes(key) !== true) return;
-  const left = `order=${order.filter((device) => device !== key).join(';')}`;
+  const command = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
+  if (command?.includes(key) !== true) return;
+  const left = `order=${command.filter((device) => device !== key).join(';')}`;
   if (guest.startedAtMs === null) guest.config.set('boot', left);
   else guest.pending.set('boot', left);
 }

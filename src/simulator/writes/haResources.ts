@@ -46,23 +46,23 @@ export const haResourceRoutes: readonly WriteRoute[] = [
     privileges,
     handle: removeResource,
   },
-  ...(['migrate', 'relocate'] as const).map((order) => ({
+  ...(['migrate', 'relocate'] as const).map((command) => ({
     method: 'POST' as const,
-    template: `/cluster/ha/resources/{sid}/${order}`,
+    template: `/cluster/ha/resources/{sid}/${command}`,
     rules: { node: required(nodeName) },
     privileges,
-    handle: (context: WriteContext) => moveResource(context, order),
+    handle: (context: WriteContext) => moveResource(context, command),
   })),
 ];
 
 /** The response only confirms that the request was queued. */
-function moveResource(context: WriteContext, order: 'migrate' | 'relocate'): Record<string, unknown> {
+function moveResource(context: WriteContext, command: 'migrate' | 'relocate'): Record<string, unknown> {
   const { params, parameters, view, live } = context;
   const sid = fullSid(context, parameters.sid ?? '');
   if (!isManagedSid(view.store, sid)) throw new PveError(500, `resource '${sid}' is not HA managed\n`);
   requireQuorum(context);
   const { node = '' } = params;
-  live.behaviour.orderHaMove(order, sid, node);
+  live.behaviour.queueHaMove(command, sid, node);
   const { blocking, dependent } = moveEffects(view.store, sid, node);
   return {
     sid,

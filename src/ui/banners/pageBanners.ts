@@ -25,7 +25,7 @@ export function pageBanners(
     ...alarmBanners(model, clusters, guestId, isFleet).filter(
       ({ id }) => !clusters.some((entry) => isByRights(entry, id)),
     ),
-    ...orderBanners([
+    ...sortBanners([
       ...[...connections.values()].flatMap((connection) => connectionBanners(connection)),
       ...clusters.flatMap((entry) => clusterBanners(model, entry, nowMs)),
     ]),
@@ -42,7 +42,7 @@ function isByRights(entry: ClusterEntry, alarmId: string): boolean {
 }
 
 /** Sorts banners by tone, most severe first. */
-export function orderBanners(banners: readonly Banner[]): Banner[] {
+export function sortBanners(banners: readonly Banner[]): Banner[] {
   return [...banners].sort((a, b) => toneRank[b.tone] - toneRank[a.tone]);
 }
 
@@ -67,6 +67,6 @@ export function silentBanners(model: FleetModel): Banner[] {
       .all()
       .filter(({ clusterId }) => clusterId === null)
       .map((alarm) => alarmBanner(model, alarm)),
-    ...orderBanners(silent.flatMap(connectionBanners)),
+    ...sortBanners(silent.flatMap(connectionBanners)),
   ];
 }

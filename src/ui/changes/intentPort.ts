@@ -11,14 +11,14 @@ import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 export interface IntentPort {
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
   /** Starts a run for a plan. Idempotent for the same `run_uuid`. */
-  apply(cluster: string, request: ApplyOrder): Promise<IntentRun>;
+  apply(cluster: string, request: ApplyRequest): Promise<IntentRun>;
   /** Returns a run by its ID; `null` if the server does not know it. */
   run(runUuid: string): Promise<IntentRun | null>;
   cancelRun(runUuid: string): Promise<IntentRun>;
   followRun(runUuid: string, handlers: RunHandlers): Disposable;
 }
 
-export interface ApplyOrder {
+export interface ApplyRequest {
   readonly runUuid: string;
   readonly diffs: readonly IntentDiff[];
   readonly planHash: string;
@@ -27,10 +27,10 @@ export interface ApplyOrder {
 /** The server API for plans and for operations on guests, nodes and HA. */
 export interface OperatePort extends IntentPort {
   /** Starts a run. Idempotent for the same `run_uuid`. */
-  operate(cluster: string, order: OperateOrder): Promise<IntentRun>;
+  operate(cluster: string, request: OperateRequest): Promise<IntentRun>;
 }
 
-export interface OperateOrder {
+export interface OperateRequest {
   readonly runUuid: string;
   readonly steps: readonly OperateStep[];
   /** Number of steps that run concurrently. Defaults to 1. */

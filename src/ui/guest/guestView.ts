@@ -11,7 +11,7 @@ import { parseConsoleId, toConsoleId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { orderBanners, pageBanners } from '../banners/pageBanners.ts';
+import { sortBanners, pageBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { PlacementMemory } from '../prediction/placementMemory.ts';
 import { hasInterface } from '../proxmoxUrl.ts';
@@ -197,5 +197,5 @@ function banners(facts: GuestPageFacts): readonly Banner[] {
       );
     }
   }
-  return orderBanners(list);
+  return sortBanners(list);
 }

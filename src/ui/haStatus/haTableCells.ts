@@ -7,7 +7,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { newestReportS } from '../../domain/model/verdicts.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
 import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
-import { nodeOrder, ruleWords } from '../../domain/states/placementStates.ts';
+import { formatNodePriorities, ruleWords } from '../../domain/states/placementStates.ts';
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -156,7 +156,7 @@ function groupCells(model: FleetModel, id: string, state: StateView): Cells | un
   return {
     name: { text: nameText(group.name), action: { kind: 'reveal', id } },
     state: stateCell(state),
-    nodes: { text: nodeOrder(group.nodes) },
+    nodes: { text: formatNodePriorities(group.nodes) },
     restricted: flagCell(group.restricted),
     nofailback: flagCell(group.nofailback),
     comment: { text: group.comment === null ? '' : plainText(group.comment, 120) },

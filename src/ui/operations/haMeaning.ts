@@ -104,14 +104,14 @@ function withSettings(
 export function haMeaning(
   model: FleetModel,
   clusterId: string,
-  order: {
+  request: {
     readonly verb: HaResourceVerb;
     readonly guests: readonly Guest[];
     readonly options: Readonly<Record<string, unknown>>;
   },
   nowMs: number,
 ): { readonly stops?: string | null; readonly reported?: readonly string[] } {
-  const { verb, guests, options } = order;
+  const { verb, guests, options } = request;
   const wish = haWishes.find((one) => one === options.state);
   if (verb === 'set_ha_state' && wish !== undefined) return { stops: wishStops(wish, guests) };
   if (verb === 'relocate_with_ha' || verb === 'migrate_with_ha') return { stops: moveStops(verb, guests) };

@@ -4,12 +4,12 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import type { OperateRefusal } from './operateGate.ts';
-import { gateOf, type Order } from './whyOff.ts';
+import { gateOf, type OperationCommand } from './whyOff.ts';
 
 /** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
 
 /** The commands for each kind of record, in the groups that menus can disable as a whole. */
-const ordersFor: Readonly<Record<string, Readonly<Record<string, readonly Order[]>>>> = {
+const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, readonly OperationCommand[]>>>> = {
   guest: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
   ha: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
   node: { nodes: ['reboot_node', 'shut_down_node', 'wake_node'], guests: ['drain'] },
@@ -18,8 +18,8 @@ const ordersFor: Readonly<Record<string, Readonly<Record<string, readonly Order[
   group: { ha: ['change_ha_group'] },
 };
 
-interface HeldOrder {
-  readonly order: Order;
+interface DisabledCommand {
+  readonly command: OperationCommand;
   readonly refusal: OperateRefusal;
 }
 
@@ -27,16 +27,16 @@ interface HeldOrder {
  * Returns the commands that apply to a record but are disabled, by group. `isAll` is set if the whole group is
  * disabled.
  */
-function heldOrders(
+function disabledCommands(
   model: FleetModel,
   id: string,
-): { readonly group: string; readonly held: readonly HeldOrder[]; readonly isAll: boolean }[] {
+): { readonly group: string; readonly held: readonly DisabledCommand[]; readonly isAll: boolean }[] {
   const gate = gateOf(model, id);
-  return Object.entries(ordersFor[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, orders]) => {
-    const fit = orders
-      .map((order) => ({ order, refusal: gate(order) }))
+  return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
+    const fit = commands
+      .map((command) => ({ order: command, refusal: gate(command) }))
       .filter(({ refusal }) => refusal?.reason !== 'unfit');
-    const held = fit.flatMap(({ order, refusal }) => (refusal === null ? [] : [{ order, refusal }]));
+    const held = fit.flatMap(({ order: command, refusal }) => (refusal === null ? [] : [{ order: command, refusal }]));
     return { group, held, isAll: held.length > 0 && held.length === fit.length };
   });
 }
@@ -46,8 +46,8 @@ function heldOrders(
  * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
  */
 export function offTags(model: FleetModel, id: string): string[] {
-  const tags = heldOrders(model, id).flatMap(({ group, held, isAll }) => [
-    ...(isAll ? [`off_${group}`] : held.map(({ order }) => `off_${order}`)),
+  const tags = disabledCommands(model, id).flatMap(({ group, held, isAll }) => [
+    ...(isAll ? [`off_${group}`] : held.map(({ command }) => `off_${command}`)),
     ...held.map(({ refusal }) => `why_${refusal.reason}`),
   ]);
   return [...new Set(tags)];
@@ -55,10 +55,10 @@ export function offTags(model: FleetModel, id: string): string[] {
 
 /** Explains which commands are disabled for a record and why, with one entry per reason. Empty if none are disabled. */
 export function offSentences(model: FleetModel, id: string): string[] {
-  const all = heldOrders(model, id);
+  const all = disabledCommands(model, id);
   const sentences = new Map<string, string[]>();
-  for (const { order, refusal } of all.flatMap(({ held }) => held))
-    sentences.set(refusal.sentence, [...(sentences.get(refusal.sentence) ?? []), orderTitle(order)]);
+  for (const { command, refusal } of all.flatMap(({ held }) => held))
+    sentences.set(refusal.sentence, [...(sentences.get(refusal.sentence) ?? []), commandTitle(command)]);
   const isWhole = sentences.size === 1 && all.every(({ isAll }) => isAll);
   return [...sentences].map(([sentence, titles]) =>
     isWhole
@@ -67,7 +67,7 @@ export function offSentences(model: FleetModel, id: string): string[] {
   );
 }
 
-function orderTitle(order: Order): string {
-  if (order === 'drain') return availabilityMessages.drainNode();
-  return order === 'recover' ? availabilityMessages.recover() : verbWords[order].title;
+function commandTitle(command: OperationCommand): string {
+  if (command === 'drain') return availabilityMessages.drainNode();
+  return command === 'recover' ? availabilityMessages.recover() : verbWords[command].title;
 }

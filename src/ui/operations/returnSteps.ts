@@ -18,7 +18,7 @@ interface Departure {
   readonly node: string;
   /** Whether it was a single migration rather than part of a drain or bulk run. */
   readonly isSingle: boolean;
-  readonly order: number;
+  readonly sequence: number;
 }
 
 /**
@@ -57,7 +57,7 @@ export function returnSteps(
 /** Replays the runs and returns the departures that no later step has undone, oldest first. */
 function openDepartures(runs: readonly IntentRun[]): Departure[] {
   const byGuest = new Map<number, Departure[]>();
-  let order = 0;
+  let sequence = 0;
   for (const run of [...runs].reverse()) {
     const isDrain = run.drain_node != null;
     const isSingle = !isDrain && run.results.length === 1;
@@ -74,12 +74,12 @@ function openDepartures(runs: readonly IntentRun[]): Departure[] {
           ? open.findIndex((one) => one.node === item.target_node)
           : -1;
       if (returnedAt >= 0) open.length = returnedAt;
-      order += 1;
+      sequence += 1;
       const hasLeft = op === 'migrate' ? isDrain || returnedAt < 0 : op === 'shutdown' && isDrainLike;
-      byGuest.set(vmid, hasLeft ? [...open, { item, vmid, node, isSingle, order }] : open);
+      byGuest.set(vmid, hasLeft ? [...open, { item, vmid, node, isSingle, sequence }] : open);
     }
   }
-  return [...byGuest.values()].flat().sort((a, b) => a.order - b.order);
+  return [...byGuest.values()].flat().sort((a, b) => a.sequence - b.sequence);
 }
 
 function mayHaveHappened({ drain_node: drained }: IntentRun, { op, status, outcome }: RunItem): boolean {

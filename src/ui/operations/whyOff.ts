@@ -21,10 +21,10 @@ import {
 /** Determines which commands are currently available for a record. */
 
 /** A command that can be started from a row, a page, the Command Palette or an alarm. */
-export type Order = VerbName | 'drain' | 'recover';
+export type OperationCommand = VerbName | 'drain' | 'recover';
 
 /** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
-export type Gate = (order: Order) => OperateRefusal | null;
+export type Gate = (command: OperationCommand) => OperateRefusal | null;
 
 /**
  * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
@@ -36,7 +36,7 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const { connection, record } = entry;
   const rights = model.rights(connection.id);
   const node = model.node(id);
-  if (node !== undefined) return (order) => nodeOff(order, node, record, rights);
+  if (node !== undefined) return (command) => nodeOff(command, node, record, rights);
   // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
   const ha = operateRefusal(rights, record.key, 'manage_ha') ?? haRefusal(record);
   const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
@@ -46,35 +46,35 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const closed = operateRefusal(rights, record.key);
   const { quorum, fencing, missingPrivileges } = record;
   const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
-  return (order) => {
-    if (isGuestVerb(order)) return closed ?? guestHindrance(order, guest, place);
-    if (isHaVerb(order)) return ha ?? guestHindrance(order, guest, place);
-    return order === 'recover' && resource?.state !== 'error'
+  return (command) => {
+    if (isGuestVerb(command)) return closed ?? guestHindrance(command, guest, place);
+    if (isHaVerb(command)) return ha ?? guestHindrance(command, guest, place);
+    return command === 'recover' && resource?.state !== 'error'
       ? refusal('unfit', availabilityMessages.notInErrorState())
       : ha;
   };
 }
 
 /** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */
-export function whyOff(model: FleetModel, order: Order, ids: readonly string[]): OperateRefusal | null {
-  const refusals = ids.map((id) => gateOf(model, id)(order));
+export function whyOff(model: FleetModel, command: OperationCommand, ids: readonly string[]): OperateRefusal | null {
+  const refusals = ids.map((id) => gateOf(model, id)(command));
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }
 
 /** Commands that move a node's guests require the same permission and quorum as operations on guests. */
 function nodeOff(
-  order: Order,
+  command: OperationCommand,
   node: ClusterNode,
   cluster: Cluster,
   rights: Rights | undefined,
 ): OperateRefusal | null {
   const { key, quorum } = cluster;
-  const isForGuests = order === 'drain' || isGuestVerb(order);
+  const isForGuests = command === 'drain' || isGuestVerb(command);
   const closed = operateRefusal(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);
-  if (order === 'wake_node' && isLost === false) return refusal('unfit', availabilityMessages.nodeOnline());
-  if (order !== 'wake_node' && isLost === true) return refusal('unfit', availabilityMessages.nodeOffline());
+  if (command === 'wake_node' && isLost === false) return refusal('unfit', availabilityMessages.nodeOnline());
+  if (command !== 'wake_node' && isLost === true) return refusal('unfit', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
-  return order === 'recover' ? null : privilegeRefusal(order === 'drain' ? 'migrate' : order, cluster);
+  return command === 'recover' ? null : privilegeRefusal(command === 'drain' ? 'migrate' : command, cluster);
 }

@@ -18,7 +18,7 @@ import { noteMoved, type Planned, planStanding, takePlan } from './plannedState.
 import type { PlanStanding } from './planStates.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
-import { sendOrder } from './sendOrder.ts';
+import { submitApply } from './sendOrder.ts';
 import { toPlanView } from './toPlanView.ts';
 
 /** Tracks one open intent document through editing, planning and applying. */
@@ -230,7 +230,7 @@ export class IntentSession implements Disposable {
     const { entry, port } = this.#target.server(this.#read, planned.clusterId);
     const place = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = place;
-    const order = {
+    const request = {
       runUuid,
       diffs: diffsOfDocument(planned.document),
       planHash: planned.plan.plan_hash,
@@ -239,7 +239,7 @@ export class IntentSession implements Disposable {
     // Record the run before sending it, so that it can be found after a window reload.
     this.#runPlace = place;
     this.#changed.fire();
-    const sent = await sendOrder(port, planned.document.cluster, order);
+    const sent = await submitApply(port, planned.document.cluster, request);
     if (sent.kind !== 'begun') {
       const isMoved = sent.kind === 'refused' && sent.error.reason === 'plan_state_moved';
       this.#planned = isMoved ? { ...planned, moved: sent.error.message } : planned;

@@ -1,5 +1,5 @@
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type ApplyOrder, type IntentPort, IntentRefused } from '../changes/intentPort.ts';
+import { type ApplyRequest, type IntentPort, IntentRefused } from '../changes/intentPort.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { messageOf, NotDone } from './notDone.ts';
 
@@ -16,12 +16,12 @@ export type Sent =
  * Submits a plan. If the connection is lost, the run is looked up by its ID, so that it is neither lost nor started
  * twice.
  */
-export async function sendOrder(port: IntentPort, cluster: string, order: ApplyOrder): Promise<Sent> {
+export async function submitApply(port: IntentPort, cluster: string, request: ApplyRequest): Promise<Sent> {
   try {
-    return { kind: 'begun', first: await port.apply(cluster, order) };
+    return { kind: 'begun', first: await port.apply(cluster, request) };
   } catch (error) {
     if (error instanceof IntentRefused) return { kind: 'refused', error };
-    if (!(await isUnknownThere(port, order.runUuid))) return { kind: 'begun', first: null };
+    if (!(await isUnknownThere(port, request.runUuid))) return { kind: 'begun', first: null };
     return {
       kind: 'notBegun',
       error: new NotDone(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),

@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
-import { inOrder } from '../../domain/model/memberOrder.ts';
+import { sortMemberIds } from '../../domain/model/memberOrder.ts';
 import { compareGroupKeys, effectiveGroupKind, type GuestGrouping } from './guestGrouping.ts';
 import { guestGroupId } from './treeIds.ts';
 
@@ -61,7 +61,7 @@ export class GuestGroups {
     const guests =
       inGroup.size * 8 > all.size
         ? [...all.keys()].filter((guestId) => inGroup.has(guestId))
-        : inOrder(inGroup, 'guest');
+        : sortMemberIds(inGroup, 'guest');
     const list = guests.flatMap((guestId) => all.get(guestId) ?? []);
     this.#lists.set(id, list);
     return list;

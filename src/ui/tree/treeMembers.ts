@@ -2,7 +2,7 @@ import { isRisk, isStanding } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
-import { inOrder } from '../../domain/model/memberOrder.ts';
+import { sortMemberIds } from '../../domain/model/memberOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { GuestGroups } from './guestGroups.ts';
 import { guestInRow, partnersOf, rowOf } from './guestPairs.ts';
@@ -81,7 +81,7 @@ export class TreeMembers {
     if (kind === null) return [];
     const pairedUnder = this.hasOneGuestList ? 'guests' : 'resources';
     return remembered(this.#listed, categoryId(clusterId, name), () =>
-      inOrder(this.#model.index(clusterId).ids[kind], kind)
+      sortMemberIds(this.#model.index(clusterId).ids[kind], kind)
         .map((id) => ({ rowId: rowOf(this.#model, id), guestId: guestInRow(this.#model, id) }))
         .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === pairedUnder),
     );
@@ -119,7 +119,7 @@ export class TreeMembers {
     const rankOf = (id: string): number => ranks.get(id) ?? between;
     return attentionKinds
       .flatMap((kind) =>
-        inOrder(
+        sortMemberIds(
           problems.filter((id) => id.startsWith(`${kind}:`)),
           kind,
         ),

@@ -17,7 +17,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { checkBeforeExecution, passesByItself } from './lastLook.ts';
-import { orderTakenBack } from './orderTakenBack.ts';
+import { resetToApproved } from './orderTakenBack.ts';
 import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOver, RequestTask } from './requestTask.ts';
 import { byItself, takenBy } from './stepTaker.ts';
@@ -44,8 +44,8 @@ interface Announced {
   readonly live: LiveGuest;
 }
 
-interface Order extends JournalActor {
-  readonly orderedMs: number;
+interface Execution extends JournalActor {
+  readonly requestedAtMs: number;
   /**
    * Whether the execution may wait for a temporary blocker. An interactive caller gets the error instead and can
    * retry.
@@ -57,7 +57,7 @@ interface Order extends JournalActor {
 const sendLeaseMs = 120_000;
 
 /** How long an execution that a stopped aggregator did not send may still be resumed. */
-const orderStandsMs = 15 * 60_000;
+const resumeWindowMs = 15 * 60_000;
 
 /**
  * Executes each approved request at most once. The sequence is crash-safe: claim the request in the store, write the
@@ -102,9 +102,9 @@ export class DeletionExecutor {
     await requests.requireInTime(record, approvalRequestMessages.expiredUnexecuted({ id }));
     await checkBeforeExecution(record, cluster, requests.guests);
 
-    const orderedMs = clock.now();
-    const order = { ...actor, orderedMs, mayWait: false };
-    return this.#carryOut(record, cluster, order, (entry) => takenBy(actor, entry));
+    const requestedAtMs = clock.now();
+    const execution = { ...actor, requestedAtMs, mayWait: false };
+    return this.#carryOut(record, cluster, execution, (entry) => takenBy(actor, entry));
   }
 
   /**
@@ -113,12 +113,12 @@ export class DeletionExecutor {
    */
   async goOn(waiting: DeletionRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
-    const { id, executed_by: actor, executed_at_ms: orderedMs, error: reason } = waiting;
-    if (actor === null || orderedMs === null || this.#sending.has(id)) return;
+    const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = waiting;
+    if (actor === null || requestedAtMs === null || this.#sending.has(id)) return;
     const nowMs = clock.now();
-    if (nowMs - orderedMs >= orderStandsMs) {
-      const late = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: orderStandsMs / 60_000 })}`;
-      await store.change(waiting, { ...orderTakenBack, error: late, updated_at_ms: nowMs }, byItself(late));
+    if (nowMs - requestedAtMs >= resumeWindowMs) {
+      const late = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: resumeWindowMs / 60_000 })}`;
+      await store.change(waiting, { ...resetToApproved, error: late, updated_at_ms: nowMs }, byItself(late));
       return;
     }
     let cluster: IntentCluster;
@@ -150,8 +150,8 @@ export class DeletionExecutor {
       return this.#leaveApproved(waiting, error, true);
     }
     try {
-      const order = { actor, keyId: null, orderedMs, mayWait: true };
-      await this.#carryOut(waiting, cluster, order, (entry) =>
+      const execution = { actor, keyId: null, requestedAtMs, mayWait: true };
+      await this.#carryOut(waiting, cluster, execution, (entry) =>
         byItself(approvalRequestMessages.resumedAfterRestart(), entry),
       );
     } catch (error) {
@@ -165,7 +165,7 @@ export class DeletionExecutor {
   async #carryOut(
     record: DeletionRecord,
     cluster: IntentCluster,
-    order: Order,
+    execution: Execution,
     step: (auditEntry: string) => DeletionStep,
   ): Promise<DeletionRecord> {
     const { store, clock, requests, leaseMs } = this.#options;
@@ -177,8 +177,8 @@ export class DeletionExecutor {
       record,
       {
         state: 'executing',
-        executed_by: order.actor,
-        executed_at_ms: order.orderedMs,
+        executed_by: execution.actor,
+        executed_at_ms: execution.requestedAtMs,
         updated_at_ms: nowMs,
         executor_run_uuid: randomUUID(),
         // Clears the task of an earlier attempt that Proxmox rejected.
@@ -193,8 +193,8 @@ export class DeletionExecutor {
     if (claimed === null) return requests.raced(id);
     this.#sending.add(id);
     try {
-      const announced = await this.#announce(claimed, order, cluster).catch(async (error: unknown) => {
-        if (error instanceof IntentRefusal) await this.#leaveApproved(claimed, error, order.mayWait);
+      const announced = await this.#announce(claimed, execution, cluster).catch(async (error: unknown) => {
+        if (error instanceof IntentRefusal) await this.#leaveApproved(claimed, error, execution.mayWait);
         throw error;
       });
       return await this.#send(announced, cluster);
@@ -247,7 +247,7 @@ export class DeletionExecutor {
     const { executed_by, executed_at_ms } = abandoned;
     const approved = await store.change(
       abandoned,
-      { ...orderTakenBack, executed_by, executed_at_ms, updated_at_ms: clock.now() },
+      { ...resetToApproved, executed_by, executed_at_ms, updated_at_ms: clock.now() },
       byItself(note),
     );
     if (approved !== null) await this.goOn(approved);
@@ -269,10 +269,10 @@ export class DeletionExecutor {
         outcome: { reason },
       });
     const { executed_by, executed_at_ms } = record;
-    const order = stands ? { executed_by, executed_at_ms } : {};
+    const execution = stands ? { executed_by, executed_at_ms } : {};
     await store.change(
       record,
-      { ...orderTakenBack, ...order, error, updated_at_ms: clock.now() },
+      { ...resetToApproved, ...execution, error, updated_at_ms: clock.now() },
       byItself(error),
     );
   }

@@ -1,7 +1,7 @@
 import type { DeletionPatch } from '../../store/deletionRepository.ts';
 
 /** The patch that returns a request to `approved` when its execution had no effect, so that it can be executed again. */
-export const orderTakenBack: DeletionPatch = {
+export const resetToApproved: DeletionPatch = {
   state: 'approved',
   executed_by: null,
   executed_at_ms: null,

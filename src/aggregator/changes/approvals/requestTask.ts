@@ -23,7 +23,7 @@ import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedActi
 import { actionOf } from './actions/guardedActions.ts';
 import type { DeletionService } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { orderTakenBack } from './orderTakenBack.ts';
+import { resetToApproved } from './orderTakenBack.ts';
 import { byItself } from './stepTaker.ts';
 
 /** Follows the Proxmox task of an approved request. */
@@ -126,7 +126,7 @@ export class RequestTask {
       });
     await store.change(
       record,
-      { ...orderTakenBack, error: message, updated_at_ms: clock.now() },
+      { ...resetToApproved, error: message, updated_at_ms: clock.now() },
       byItself(message),
     );
   }

@@ -14,7 +14,7 @@ import { type Migration, readMigration } from './migrationTargets.ts';
 
 /** Plans the migrations and shutdowns that empty a node. */
 
-const order: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
+const stepOrder: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
 
 /** Maximum number of concurrent requests to Proxmox. */
 const atOnce = 4;
@@ -75,7 +75,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   });
   return {
     node,
-    steps: steps.sort((a, b) => order.indexOf(a.verb) - order.indexOf(b.verb)),
+    steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
     stopped: here.length - running.length,
   };
 }

@@ -105,11 +105,11 @@ function watchEnd(
   const ended = new Promise<void>((resolve) => {
     const check = (): void => {
       const isOn = views.services.registry.active.has(connectionId);
-      const { state, executed_at: orderedS } = views.poller.request(connectionId, requestId) ?? {};
+      const { state, executed_at: executedAtS } = views.poller.request(connectionId, requestId) ?? {};
       hasBegun ||= state === 'executing';
       // After a restart, the aggregator resumes an execution that was requested earlier.
-      const isOrdered = state === 'approved' && (!hasBegun || orderedS !== null);
-      if (isOn && (state === 'executing' || isOrdered)) return;
+      const isExecutionPending = state === 'approved' && (!hasBegun || executedAtS !== null);
+      if (isOn && (state === 'executing' || isExecutionPending)) return;
       owned.dispose();
       resolve();
     };

@@ -35,16 +35,16 @@ export async function chooseNode(
   argument: unknown,
   question: string,
   title: string,
-  order: NodeVerb | 'drain' = 'drain',
+  operation: NodeVerb | 'drain' = 'drain',
 ) {
   const { model } = views.services;
   const called = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(called) === undefined ? (await pickBySearch(model, 'is:node', question, order))?.id : called;
+    model.node(called) === undefined ? (await pickBySearch(model, 'is:node', question, operation))?.id : called;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return undefined;
-  const permission = order === 'drain' ? 'operate_guests' : 'operate_nodes';
+  const permission = operation === 'drain' ? 'operate_guests' : 'operate_nodes';
   const access = await accessCluster(views, clusterId, title, permission);
   return access === null ? undefined : { ...access, node: node.name, clusterId };
 }

@@ -260,7 +260,7 @@ describe('the outcome of a change', () => {
 });
 
 describe('the outcome of an operation without a response', () => {
-  const orderedFor = async (waitMs: number, then: (cluster: FakeCluster) => void = () => undefined) => {
+  const interruptExecution = async (waitMs: number, then: (cluster: FakeCluster) => void = () => undefined) => {
     const { cluster, clock, service, store } = new DeletionHarness();
     cluster.onWrite = () => Promise.reject(lost());
     const steps = [{ verb: 'start', vmid: 105 }] as const;
@@ -272,12 +272,12 @@ describe('the outcome of an operation without a response', () => {
   };
 
   it('matches the state of the guest, even when Proxmox starts the task late', async () => {
-    const item = await orderedFor(60_000, (cluster) => cluster.change(105, { status: 'running' }));
+    const item = await interruptExecution(60_000, (cluster) => cluster.change(105, { status: 'running' }));
     assert.deepEqual([item?.status, item?.outcome], ['succeeded', 'done']);
   });
 
   it('is unknown, never "nothing changed", while Proxmox may still start the task', async () => {
-    const item = await orderedFor(150_000);
+    const item = await interruptExecution(150_000);
     assert.equal(item?.outcome, 'unknown');
     assert.match(
       item?.message ?? '',
@@ -593,8 +593,8 @@ describe('the outcome of a destroy', () => {
       await harness.clock.advance(15 * 60_000);
       await harness.service.cleanup.round();
       await harness.clock.advance(1_000);
-      const { state, executed_by: orderedBy, error: why } = await harness.record();
-      assert.deepEqual([state, orderedBy], ['approved', null]);
+      const { state, executed_by: executedBy, error: why } = await harness.record();
+      assert.deepEqual([state, executedBy], ['approved', null]);
       assert.match(
         why ?? '',
         patternSequence(

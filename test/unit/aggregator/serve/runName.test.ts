@@ -6,7 +6,7 @@ describe('a request with the same Idempotency-Key', () => {
   let clock: FakeClock;
   let made: Map<string, { run: { created_at_ms: number } }>;
 
-  const order = async (): Promise<void> => {
+  const send = async (): Promise<void> => {
     const name = await runName({ find: async (one) => made.get(one) ?? null }, clock, 'stop 105');
     if (!made.has(name)) made.set(name, { run: { created_at_ms: clock.now() } });
   };
@@ -14,23 +14,23 @@ describe('a request with the same Idempotency-Key', () => {
   beforeEach(async () => {
     clock = new FakeClock();
     made = new Map();
-    await order();
+    await send();
   });
 
   it('maps to the same run for one minute', async () => {
     await clock.advance(59_999);
-    await order();
+    await send();
     assert.equal(made.size, 1);
     await clock.advance(1);
-    await order();
+    await send();
     assert.equal(made.size, 2);
   });
 
   it('does not map to an old run after the clock was set back', async () => {
     await clock.advance(600_000);
     clock.set(-24 * 3_600_000);
-    await order();
-    await order();
+    await send();
+    await send();
     assert.equal(made.size, 2);
   });
 });

@@ -2,7 +2,7 @@ import type { IntentOp } from '../../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
-import type { ApplyOrder, IntentPort, RunHandlers } from '../../../../src/ui/changes/intentPort.ts';
+import type { ApplyRequest, IntentPort, RunHandlers } from '../../../../src/ui/changes/intentPort.ts';
 import { IntentSession } from '../../../../src/ui/plans/intentSession.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
@@ -113,7 +113,7 @@ export class FakePort implements IntentPort {
   applyReply: IntentRun | Error = buildRun(['queued', 'queued', 'queued']);
   knownRun: IntentRun | null | Error = null;
   readonly planned: unknown[] = [];
-  readonly applied: ApplyOrder[] = [];
+  readonly applied: ApplyRequest[] = [];
   readonly cancelled: string[] = [];
   handlers: RunHandlers | null = null;
 
@@ -122,7 +122,7 @@ export class FakePort implements IntentPort {
     return orThrow(this.planReply);
   }
 
-  async apply(_cluster: string, order: ApplyOrder): Promise<IntentRun> {
+  async apply(_cluster: string, order: ApplyRequest): Promise<IntentRun> {
     this.applied.push(order);
     return orThrow(this.applyReply);
   }

@@ -168,14 +168,14 @@ export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets
 });
 
 function moveByHa(
-  order: 'migrate' | 'relocate',
+  command: 'migrate' | 'relocate',
 ): Verb<OperatedResource, HaResourceVerbOptions<'migrate_with_ha'>> {
   return {
     ...resourceVerb,
     done: ({ target }) => guestOperationMessages.migrated({ target }),
     already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
     // A second relocation would restart the guest again.
-    isIdempotent: order === 'migrate',
+    isIdempotent: command === 'migrate',
     whyGivenUp: (resource, { target }, api, sent) =>
       whyMoveFailed(resource, resource.haState, target, api, sent),
     wayOut: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
@@ -204,7 +204,7 @@ function moveByHa(
         : migrate.blocker(guest, options, api);
     },
     call: ({ sid }, { target }) => ({
-      path: `/cluster/ha/resources/${sid}/${order}`,
+      path: `/cluster/ha/resources/${sid}/${command}`,
       params: { node: target },
     }),
   };
