@@ -57,11 +57,11 @@ export interface ClusterReader {
    */
   read<List extends ClusterList>(list: List, isAnew?: boolean): Promise<Reading<List>>;
   /** Returns timing statistics for a list. */
-  pace(list: ClusterList): ListPace;
+  timing(list: ClusterList): ListTiming;
 }
 
 /** Timing statistics for a list, which show callers how long a cluster is worth waiting for. */
-export interface ListPace {
+export interface ListTiming {
   /** The typical response time, ignoring outliers. `null` before the first response. */
   readonly usualMs: number | null;
   /**

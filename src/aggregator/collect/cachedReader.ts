@@ -1,12 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
-import type { ClusterList, ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
+import type { ClusterList, ClusterReader, EndpointAddress, ListTiming, Reading } from '../collector.ts';
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
 import { counterparts, otherModelBesideMs, VerifiedReader } from './verifiedReader.ts';
 
 /** The polling schedule of the cluster. */
-export interface RoundsPace {
+export interface PollSchedule {
   /** The interval between two rounds. */
   readonly intervalMs: () => number;
   /** The maximum age that a round's results reach before the next round replaces them. */
@@ -54,12 +54,12 @@ export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
   readonly #verified: VerifiedReader;
   readonly #clock: Clock;
-  readonly #rounds: RoundsPace;
+  readonly #rounds: PollSchedule;
   readonly #entries = new Map<PveListName, CacheEntry>();
   #next: Disposable | null = null;
   #isDisposed = false;
 
-  constructor(reader: PveClusterReader, clock: Clock, rounds: RoundsPace) {
+  constructor(reader: PveClusterReader, clock: Clock, rounds: PollSchedule) {
     this.#reader = reader;
     this.#verified = new VerifiedReader(reader, clock);
     this.#clock = clock;
@@ -80,11 +80,11 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   /** The list of the unused HA model is inferred from the other model's list, so it has that list's timing. */
-  pace(list: ClusterList): ListPace {
-    const pace = this.#reader.pace(list);
+  timing(list: ClusterList): ListTiming {
+    const timing = this.#reader.timing(list);
     const other = counterparts[list];
-    const wasRequested = pace.usualMs !== null || pace.underWayMs !== null;
-    return wasRequested || other === undefined ? pace : this.#reader.pace(other);
+    const wasRequested = timing.usualMs !== null || timing.underWayMs !== null;
+    return wasRequested || other === undefined ? timing : this.#reader.timing(other);
   }
 
   async read<List extends ClusterList>(list: List, isAnew = false): Promise<Reading<List>> {
@@ -147,12 +147,12 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   #isSilent(list: ClusterList): boolean {
-    const { underWayMs, usualMs } = this.#reader.pace(list);
+    const { underWayMs, usualMs } = this.#reader.timing(list);
     return underWayMs !== null && underWayMs > Math.max(stalledAfterMs, usualTimes * (usualMs ?? 0));
   }
 
   #isOfBefore(list: ClusterList): boolean {
-    const { underWayMs } = this.#reader.pace(list);
+    const { underWayMs } = this.#reader.timing(list);
     return (
       underWayMs !== null && this.#clock.monotonicMs() - underWayMs <= this.#reader.endpoints.changedAtMs
     );

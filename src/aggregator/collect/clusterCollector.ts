@@ -23,7 +23,7 @@ import { collectMessages } from './collectMessages.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { GuestConfigCache } from './guestConfigCache.ts';
-import { GuestPace } from './guestPace.ts';
+import { GuestReadThrottle } from './guestPace.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStarts } from './missedStarts.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
@@ -102,7 +102,7 @@ export class ClusterCollector {
     intervalMs: () => number,
     events: CollectorEvents = noEvents,
     random: () => number = Math.random,
-    throttle = new GuestPace(),
+    throttle = new GuestReadThrottle(),
   ) {
     this.reader = reader;
     this.#clock = clock;
@@ -265,7 +265,7 @@ export class ClusterCollector {
       this.#queue.run(async () => {
         const result = await this.reader.read(name);
         return result.state === 'read' ? { state: 'read', parsed: result.parsed } : result;
-      }, this.reader.pace(name).usualMs);
+      }, this.reader.timing(name).usualMs);
     for (let isLastAttempt = false; ; isLastAttempt = true) {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);
@@ -281,7 +281,7 @@ export class ClusterCollector {
   /** Marks overdue lists as failed, so that their old rows are not shown as current. */
   #failOverdueLists(): void {
     for (const name of this.#late) {
-      const timing = this.reader.pace(name);
+      const timing = this.reader.timing(name);
       const limitMs = Math.max(overdueMs, 2 * (timing.usualMs ?? 0));
       if (timing.underWayMs === null || timing.underWayMs <= limitMs) continue;
       const error = fleetError(

@@ -12,7 +12,7 @@ import {
 } from '../../pve/clusterLists.ts';
 import { nameInStatus } from '../../pve/clusterStatus.ts';
 import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
-import type { ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
+import type { ClusterReader, EndpointAddress, ListTiming, Reading } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimes } from './listTimes.ts';
@@ -94,8 +94,8 @@ export class PveClusterReader implements ClusterReader {
     return this.#standing;
   }
 
-  pace(list: PveListName): ListPace {
-    return this.#times.pace(list, this.#standing);
+  timing(list: PveListName): ListTiming {
+    return this.#times.timing(list, this.#standing);
   }
 
   /** Whether any request is in flight. */

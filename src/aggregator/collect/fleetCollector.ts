@@ -25,8 +25,8 @@ import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigTasks } from './configTasks.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
 import { readGuestDetail } from './guestDetail.ts';
-import { GuestPace } from './guestPace.ts';
-import { PollPace, type PollPaceOptions } from './pollPace.ts';
+import { GuestReadThrottle } from './guestPace.ts';
+import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './pollPace.ts';
 import { withLimit } from './withLimit.ts';
 
 export interface FleetCollectorOptions {
@@ -36,7 +36,7 @@ export interface FleetCollectorOptions {
   readonly random: () => number;
   readonly pollIntervalMs: number;
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
-  readonly busyMs?: PollPaceOptions['busyMs'];
+  readonly busyMs?: AdaptivePollIntervalOptions['busyMs'];
 }
 
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
@@ -87,13 +87,13 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   let seq = 0;
   let disposed = false;
 
-  const pace = new PollPace({
+  const pollInterval = new AdaptivePollInterval({
     clock,
     intervalMs: options.pollIntervalMs,
     busyMs: options.busyMs ?? null,
   });
 
-  const guestPace = new GuestPace(() => pace.load);
+  const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
 
   const announce = (before: FleetRecords, after: FleetRecords): void => {
     const diff = diffRecords(before, after);
@@ -131,7 +131,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   };
 
   /** The maximum age of a response while the cluster is polled on schedule. */
-  const regularMs = ({ tookMs }: Member['lastRound']): number => pace.intervalMs + tookMs + spareMs;
+  const regularMs = ({ tookMs }: Member['lastRound']): number => pollInterval.intervalMs + tookMs + spareMs;
 
   const createMember = (reader: PveClusterReader, delayMs: number): Member => {
     const lastRound = { tookMs: 0 };
@@ -141,13 +141,13 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       reader,
       clock,
       // The time between two updates is the poll interval plus the duration of the round.
-      () => pace.intervalMs + Math.floor(lastRound.tookMs / 1_000) * 1_000,
+      () => pollInterval.intervalMs + Math.floor(lastRound.tookMs / 1_000) * 1_000,
       { changed: () => publish(member), internalError: noteDefect },
       options.random,
-      guestPace,
+      guestThrottle,
     );
     const loop = new ClusterLoop({
-      intervalMs: () => pace.intervalMs,
+      intervalMs: () => pollInterval.intervalMs,
       delayMs,
       clock,
       random: options.random,
@@ -157,7 +157,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         lastRound.tookMs = clock.monotonicMs() - startedMs;
         compareIfChanged(member);
         publish(member);
-        pace.note();
+        pollInterval.note();
         return outcome;
       },
     });
@@ -165,7 +165,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     const member: Member = {
       collector,
       lists: new CachedReader(reader, clock, {
-        intervalMs: () => pace.intervalMs,
+        intervalMs: () => pollInterval.intervalMs,
         goodForMs: () => regularMs(lastRound),
         isOn: () => loop.isOn,
       }),

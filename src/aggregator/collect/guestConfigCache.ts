@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { collectMessages } from './collectMessages.ts';
-import { GuestPace } from './guestPace.ts';
+import { GuestReadThrottle } from './guestPace.ts';
 import type { PlacedGuest } from './guestQueue.ts';
 import { createReadingTurns, GuestReader, type ReadingTurns } from './guestReader.ts';
 
@@ -12,7 +12,7 @@ export interface GuestConfigCacheOptions {
   readonly clock: Clock;
   readonly random: () => number;
   /** Limits background reads across all clusters. */
-  readonly throttle?: GuestPace;
+  readonly throttle?: GuestReadThrottle;
   /** Whether a polling request is using the cluster's connection. */
   readonly isBusy?: () => boolean;
 }
@@ -41,11 +41,11 @@ export class GuestConfigCache implements Disposable {
   readonly get: GuestConfigCacheOptions['get'];
   readonly clock: Clock;
   readonly #random: () => number;
-  readonly #throttle: GuestPace;
+  readonly #throttle: GuestReadThrottle;
   readonly #schedule: ReadingTurns;
   readonly #backgroundViews: Pick<GuestReader<unknown>, 'setOn' | 'dispose'>[] = [];
 
-  constructor({ get, clock, random, throttle = new GuestPace(), isBusy }: GuestConfigCacheOptions) {
+  constructor({ get, clock, random, throttle = new GuestReadThrottle(), isBusy }: GuestConfigCacheOptions) {
     this.get = get;
     this.clock = clock;
     this.#random = random;
@@ -61,7 +61,7 @@ export class GuestConfigCache implements Disposable {
   }
 
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
-  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestPace): GuestReader<T> {
+  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestReader<T> {
     return this.#createView(definition, throttle, createReadingTurns());
   }
 
@@ -74,7 +74,7 @@ export class GuestConfigCache implements Disposable {
     for (const view of this.#backgroundViews) view.dispose();
   }
 
-  #createView<T>(definition: ViewDefinition<T>, throttle: GuestPace, schedule: ReadingTurns): GuestReader<T> {
+  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: ReadingTurns): GuestReader<T> {
     const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
     const view = new GuestReader<T>({
       clock: this.clock,
@@ -90,7 +90,7 @@ export class GuestConfigCache implements Disposable {
         return value;
       },
     });
-    view.pace = throttle;
+    view.throttle = throttle;
     return view;
   }
 }

@@ -1,32 +1,32 @@
 /** Rate limits for reading guest configurations. */
 /** The minimum interval between two background reads in one cluster. */
-const usualPaceMs = 40;
+const defaultClusterIntervalMs = 40;
 
 /** The minimum interval across all clusters. It reads 50,000 guests in about eight minutes without noticeable load. */
-const fleetPaceMs = 10;
+const fleetIntervalMs = 10;
 
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
 const easyLoad = 0.15;
 
 /** Divides the rate of guest configuration reads among clusters. */
-export class GuestPace {
+export class GuestReadThrottle {
   readonly #reading = new Set<object>();
   readonly #load: () => number;
-  readonly #clusterPaceMs: number;
+  readonly #clusterIntervalMs: number;
 
   /**
    * @param load returns the share of a CPU core that this process uses.
    * @param clusterIntervalMs the minimum interval between two reads in one cluster.
    */
-  constructor(load: () => number = () => 0, clusterPaceMs = usualPaceMs) {
+  constructor(load: () => number = () => 0, clusterIntervalMs = defaultClusterIntervalMs) {
     this.#load = load;
-    this.#clusterPaceMs = clusterPaceMs;
+    this.#clusterIntervalMs = clusterIntervalMs;
   }
 
   /** The current minimum interval between two reads for each active cluster. */
-  get paceMs(): number {
+  get intervalMs(): number {
     const slowdown = Math.max(1, this.#load() / easyLoad);
-    return Math.max(this.#clusterPaceMs, fleetPaceMs * this.#reading.size * slowdown);
+    return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#reading.size * slowdown);
   }
 
   /** Records whether a cluster currently has guests to read. */

@@ -2,7 +2,7 @@ import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { GuestPace } from './guestPace.ts';
+import { GuestReadThrottle } from './guestPace.ts';
 import { type FailureScope, GuestQueue, type PlacedGuest, type QueuedGuest } from './guestQueue.ts';
 import { withLimit } from './withLimit.ts';
 
@@ -81,7 +81,7 @@ export class GuestReader<T> implements Disposable {
   #telling: Disposable | null = null;
   #disposed = false;
   /** Shared by all clusters. */
-  pace = new GuestPace();
+  throttle = new GuestReadThrottle();
 
   constructor(options: GuestReaderOptions<T>) {
     this.#options = options;
@@ -138,7 +138,7 @@ export class GuestReader<T> implements Disposable {
 
   dispose(): void {
     this.#disposed = true;
-    this.pace.note(this, false);
+    this.throttle.note(this, false);
     this.#timer?.dispose();
     this.#telling?.dispose();
     this.#endWaits();
@@ -165,12 +165,12 @@ export class GuestReader<T> implements Disposable {
     this.#timer = null;
     if (this.#disposed) return;
     const nowMs = this.#options.clock.monotonicMs();
-    const { paceMs } = this.pace;
+    const { intervalMs } = this.throttle;
     while (this.#inFlight < inFlightLimit) {
       const next = this.#queue.take(
         this.#on ? 'all' : 'asked',
         nowMs,
-        nowMs >= this.#nextStartMs(paceMs, nowMs),
+        nowMs >= this.#nextStartMs(intervalMs, nowMs),
       );
       if (next === null) break;
       if (!next.wasRequested) {
@@ -182,21 +182,21 @@ export class GuestReader<T> implements Disposable {
     if (!this.#hasRequests) this.#endWaits();
     if (this.#catchingUp.size > 0 && !this.#isReading) this.#endCatchingUp();
     const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
-    this.pace.note(this, dueMs !== null && dueMs <= nowMs + paceMs);
+    this.throttle.note(this, dueMs !== null && dueMs <= nowMs + intervalMs);
     if (dueMs === null || this.#inFlight >= inFlightLimit) return;
-    const atMs = Math.max(dueMs, this.#nextStartMs(paceMs, nowMs));
+    const atMs = Math.max(dueMs, this.#nextStartMs(intervalMs, nowMs));
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
   }
 
   /** Returns when the next background read may start, on the monotonic clock. */
-  #nextStartMs(paceMs: number, nowMs: number): number {
-    const atMs = Math.max(this.#lastStartMs + paceMs, this.#turns.lastStartMs + paceMs / 2);
-    if (paceMs < 2 * beatMs) return atMs;
+  #nextStartMs(intervalMs: number, nowMs: number): number {
+    const atMs = Math.max(this.#lastStartMs + intervalMs, this.#turns.lastStartMs + intervalMs / 2);
+    if (intervalMs < 2 * beatMs) return atMs;
     const onBeatMs = Math.round(atMs / beatMs) * beatMs;
     // A concurrent request would open a second connection, which costs as much as ten requests. Wait, but for at most
     // one interval.
     const waits =
-      nowMs >= onBeatMs && nowMs < onBeatMs + paceMs && (this.#inFlight > 0 || this.#turns.isBusy());
+      nowMs >= onBeatMs && nowMs < onBeatMs + intervalMs && (this.#inFlight > 0 || this.#turns.isBusy());
     return waits ? (Math.floor(nowMs / beatMs) + 1) * beatMs : onBeatMs;
   }
 
@@ -240,7 +240,7 @@ export class GuestReader<T> implements Disposable {
   get #isReading(): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
-    return this.#inFlight > 0 || (dueMs !== null && dueMs <= nowMs + this.pace.paceMs);
+    return this.#inFlight > 0 || (dueMs !== null && dueMs <= nowMs + this.throttle.intervalMs);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
-import type { ListPace } from '../collector.ts';
+import type { ListTiming } from '../collector.ts';
 
 /** Adaptive timeouts for the cluster-wide Proxmox lists. */
 
@@ -70,7 +70,7 @@ export class ListTimes {
   }
 
   /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
-  pace(list: PveListName, standing: FleetError | null): ListPace {
+  timing(list: PveListName, standing: FleetError | null): ListTiming {
     const sentMs = this.#underWay.get(list);
     const slow = this.#slowFailures.get(list);
     return {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 
-export interface PollPaceOptions {
+export interface AdaptivePollIntervalOptions {
   readonly clock: Clock;
   /** The configured poll interval. */
   readonly intervalMs: number;
@@ -18,14 +18,14 @@ const longestMs = 60_000;
  * The poll interval for all clusters. It is the configured interval, or a longer one when polling would otherwise
  * saturate the process. It adapts gradually.
  */
-export class PollPace {
-  readonly #options: PollPaceOptions;
+export class AdaptivePollInterval {
+  readonly #options: AdaptivePollIntervalOptions;
   #intervalMs: number;
   #sampledAtMs: number;
   #busyMs: number;
   #load = 0;
 
-  constructor(options: PollPaceOptions) {
+  constructor(options: AdaptivePollIntervalOptions) {
     this.#options = options;
     this.#intervalMs = options.intervalMs;
     this.#sampledAtMs = options.clock.monotonicMs();

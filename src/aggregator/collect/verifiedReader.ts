@@ -88,7 +88,7 @@ export class VerifiedReader {
   /** Whether a list is being read. It waits one microtask, because a request starts all of its reads synchronously. */
   async #isBeingRead(list: ClusterList): Promise<boolean> {
     await Promise.resolve();
-    return this.#reader.pace(list).underWayMs !== null;
+    return this.#reader.timing(list).underWayMs !== null;
   }
 
   async #readVerified<List extends ClusterList>(list: List): Promise<Reading<List>> {
@@ -97,7 +97,7 @@ export class VerifiedReader {
     const verified = this.#verify();
     const reading = await this.#reader.read(list);
     // Do not wait for a status that is known to be slow or failing.
-    if (this.#reader.pace('status').slowFailure === null)
+    if (this.#reader.timing('status').slowFailure === null)
       await withLimit(verified, this.#clock, verifyTimeoutMs);
     return endpoints.source === source ? reading : this.#reader.read(list);
   }

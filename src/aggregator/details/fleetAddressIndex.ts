@@ -2,19 +2,19 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import { GuestPace } from '../collect/guestPace.ts';
+import { GuestReadThrottle } from '../collect/guestPace.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestAddressIndex, usualForm } from './guestAddressIndex.ts';
 
 /** A user is waiting, so up to 100 guests per second are read across all clusters. */
-const clusterPaceMs = 10;
+const clusterIntervalMs = 10;
 
 const hitLimit = 200;
 
 /** The address and disk indexes of all clusters. */
 export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
-  readonly #pace = new GuestPace(() => 0, clusterPaceMs);
+  readonly #throttle = new GuestReadThrottle(() => 0, clusterIntervalMs);
   readonly #indexes = new Map<string, { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }>();
 
   constructor(collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>) {
@@ -30,7 +30,7 @@ export class FleetAddressIndex implements Disposable {
     if (known !== undefined && known.cache !== cache) this.#forget(cluster);
     if (records === null || cache === null) return null;
     const index =
-      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#pace, () => this.#forget(cluster));
+      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#throttle, () => this.#forget(cluster));
     this.#indexes.set(cluster, { cache, index });
     index.touch(records);
     return index;

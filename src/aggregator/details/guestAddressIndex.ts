@@ -4,7 +4,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { configuredParts, sizesByStorage } from '../../pve/guestParts.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
-import type { GuestPace } from '../collect/guestPace.ts';
+import type { GuestReadThrottle } from '../collect/guestPace.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
 import type { GuestReader } from '../collect/guestReader.ts';
 import { readGuestInside } from './guestInside.ts';
@@ -34,7 +34,7 @@ export class GuestAddressIndex implements Disposable {
   #rest: Disposable | null = null;
 
   /** @param onExpired called when the retention time is over. The owner then disposes of the index. */
-  constructor(cache: GuestConfigCache, pace: GuestPace, ended: () => void) {
+  constructor(cache: GuestConfigCache, throttle: GuestReadThrottle, ended: () => void) {
     this.#cache = cache;
     this.#ended = ended;
     this.#view = cache.onDemandView(
@@ -43,7 +43,7 @@ export class GuestAddressIndex implements Disposable {
         refreshAfterMs: rereadMs,
         derive: (config, guest, path) => this.#toEntry(config, guest, path),
       },
-      pace,
+      throttle,
     );
   }
 

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetCollector } from '../collector.ts';
 import { FleetTraits } from './fleetTraits.ts';
-import { FollowPace } from './followPace.ts';
+import { SyncThrottle } from './followPace.ts';
 import { GuestWatch } from './guestWatch.ts';
 import type { RunRequest } from './netboxRun.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
@@ -37,7 +37,7 @@ const wholeAfterMs = 5 * 60_000;
 export class ChangeFollower implements Disposable {
   readonly #options: ChangeFollowerOptions;
   readonly #traits = new FleetTraits();
-  readonly #pace: FollowPace;
+  readonly #throttle: SyncThrottle;
   readonly #watch: GuestWatch;
   readonly #owned: Disposable[] = [];
   /**
@@ -53,7 +53,7 @@ export class ChangeFollower implements Disposable {
 
   constructor(options: ChangeFollowerOptions) {
     this.#options = options;
-    this.#pace = new FollowPace(options.clock);
+    this.#throttle = new SyncThrottle(options.clock);
     this.#watch = new GuestWatch({ ...options, onPoll: (guests) => this.#note({ nodes: [], guests }) });
   }
 
@@ -80,9 +80,9 @@ export class ChangeFollower implements Disposable {
     this.#follow();
   }
 
-  /** See {@link FollowPace.noteComparison}. */
+  /** See {@link SyncThrottle.noteComparison}. */
   noteComparison(tookMs: number): void {
-    this.#pace.noteComparison(tookMs);
+    this.#throttle.noteComparison(tookMs);
   }
 
   dispose(): void {
@@ -105,7 +105,7 @@ export class ChangeFollower implements Disposable {
       this.#following = null;
       // Changes during a running sync are left for the next one.
       if (!this.#update()) this.#follow();
-    }, this.#pace.waitMs);
+    }, this.#throttle.waitMs);
   }
 
   #update(): boolean {

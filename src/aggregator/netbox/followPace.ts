@@ -10,7 +10,7 @@ const restFactor = 3;
 const burstAllowanceMs = 120_000;
 
 /** Throttles triggered syncs, so that a constantly changing fleet does not keep NetBox busy. */
-export class FollowPace {
+export class SyncThrottle {
   readonly #clock: Clock;
   /** The monotonic time at which the idle time for all syncs so far ends. */
   #restedAtMs = 0;

@@ -36,7 +36,7 @@ export class ListWriter {
   readonly #client: NetBoxClient;
   readonly #clock: Clock;
   /** The highest observed time per object, by path. */
-  readonly #pace = new Map<string, number>();
+  readonly #msPerObject = new Map<string, number>();
 
   constructor(client: NetBoxClient, clock: Clock) {
     this.#client = client;
@@ -61,8 +61,8 @@ export class ListWriter {
       async ({ start, list }) => {
         const startedMs = this.#clock.monotonicMs();
         const answers = await this.#writeList(method, path, list);
-        const paceMs = (this.#clock.monotonicMs() - startedMs) / list.length;
-        this.#pace.set(path, Math.max(paceMs, this.#pace.get(path) ?? 0));
+        const msPerObject = (this.#clock.monotonicMs() - startedMs) / list.length;
+        this.#msPerObject.set(path, Math.max(msPerObject, this.#msPerObject.get(path) ?? 0));
         for (const [index, answer] of answers.entries()) outcome[start + index] = answer;
       },
     );
@@ -80,7 +80,7 @@ export class ListWriter {
 
   #sizeOf(method: Method, path: string, count: number, share: number): number {
     const lists = Math.min(this.#client.maxAtOnce, Math.max(1, Math.round(count / share)));
-    const inTime = Math.max(1, Math.floor(aimedDurationMs / (this.#pace.get(path) ?? 1)));
+    const inTime = Math.max(1, Math.floor(aimedDurationMs / (this.#msPerObject.get(path) ?? 1)));
     return Math.min(listSizes[method], Math.ceil(count / lists), inTime);
   }
 

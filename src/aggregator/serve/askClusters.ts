@@ -107,12 +107,12 @@ class Question<List extends ClusterList> {
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
     for (const list of lists) {
-      const { slowFailure: slow, underWayMs } = reader.pace(list);
+      const { slowFailure: slow, underWayMs } = reader.timing(list);
       this.#waitedMs.set(list, underWayMs ?? 0);
       if (slow !== null) this.#slowFailures.set(list, slow);
     }
     // The name comes from the status, so do not wait for it if the status is known to be failing.
-    this.#isNameSlow = reader.pace('status').slowFailure !== null || this.#slowFailures.size === lists.length;
+    this.#isNameSlow = reader.timing('status').slowFailure !== null || this.#slowFailures.size === lists.length;
     void reader.name().then((name) => {
       this.#name = name;
       this.onSettled();
@@ -150,7 +150,7 @@ class Question<List extends ClusterList> {
   graceMs(unknownMs: number): number {
     const open = this.#lists.filter((list) => this.#isAwaited(list));
     const graces = open.map((list) => {
-      const { usualMs } = this.#reader.pace(list);
+      const { usualMs } = this.#reader.timing(list);
       const graceMs = usualMs === null ? unknownMs : Math.max(quickGraceMs, usualTimes * usualMs);
       return graceMs - (this.#waitedMs.get(list) ?? 0);
     });

@@ -182,8 +182,8 @@ describe('CachedReader', () => {
       await Promise.all(summary.map((list) => reader.read(list, true)));
       await clock.advance(1_000);
     }
-    assert.equal(reader.pace('haRules').usualMs, 0);
-    assert.equal(reader.pace('haGroups').usualMs, 0);
+    assert.equal(reader.timing('haRules').usualMs, 0);
+    assert.equal(reader.timing('haGroups').usualMs, 0);
   });
 
   it('does not cache while the responding node has no quorum', async () => {

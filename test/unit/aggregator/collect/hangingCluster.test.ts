@@ -125,7 +125,7 @@ describe('list timing', () => {
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox], clock);
     await reader.read('version');
-    assert.deepEqual(reader.pace('status'), { usualMs: null, slowFailure: null, underWayMs: null });
+    assert.deepEqual(reader.timing('status'), { usualMs: null, slowFailure: null, underWayMs: null });
     let settle: (data: unknown) => void = () => undefined;
     const rows = proxmox.lists['/cluster/status'];
     const hold = (): void => {
@@ -136,20 +136,20 @@ describe('list timing', () => {
     hold();
     const first = reader.read('status');
     await clock.advance(1_500);
-    assert.equal(reader.pace('status').underWayMs, 1_500);
+    assert.equal(reader.timing('status').underWayMs, 1_500);
     settle(rows);
     await first;
-    assert.deepEqual(reader.pace('status'), { usualMs: 1_500, slowFailure: null, underWayMs: null });
+    assert.deepEqual(reader.timing('status'), { usualMs: 1_500, slowFailure: null, underWayMs: null });
     hold();
     const second = reader.read('status');
     await clock.advance(5_000);
     settle(failure('timeout'));
     await second;
-    assert.equal(reader.pace('status').slowFailure?.code, 'timeout');
-    assert.equal(reader.pace('status').usualMs, 1_500);
+    assert.equal(reader.timing('status').slowFailure?.code, 'timeout');
+    assert.equal(reader.timing('status').usualMs, 1_500);
     proxmox.lists['/cluster/status'] = failure('connectionRefused');
     await reader.read('status');
-    assert.equal(reader.pace('status').slowFailure, null);
+    assert.equal(reader.timing('status').slowFailure, null);
   });
 
   it('discounts one slow response, but follows repeated ones', async () => {
@@ -167,7 +167,7 @@ describe('list timing', () => {
       await clock.advance(tookMs);
       settle(rows);
       await reading;
-      return reader.pace('nodes').usualMs;
+      return reader.timing('nodes').usualMs;
     };
     assert.equal(await usualAfter(20), 20);
     assert.equal(await usualAfter(800), 100);
@@ -178,9 +178,9 @@ describe('list timing', () => {
   it('ignores the first responses, which include connection setup', async () => {
     const reader = readerOver([new FakeProxmox()]);
     await Promise.all([reader.read('status'), reader.read('nodes')]);
-    assert.deepEqual([reader.pace('status').usualMs, reader.pace('nodes').usualMs], [null, null]);
+    assert.deepEqual([reader.timing('status').usualMs, reader.timing('nodes').usualMs], [null, null]);
     await reader.read('nodes');
-    assert.equal(reader.pace('nodes').usualMs, 0);
+    assert.equal(reader.timing('nodes').usualMs, 0);
   });
 
   it('ignores the time of a failover', async () => {
@@ -197,7 +197,7 @@ describe('list timing', () => {
     await clock.advance(5_000);
     fail(failure('timeout'));
     assert.equal((await reading).state, 'read');
-    assert.equal(reader.pace('haRules').usualMs, 0);
+    assert.equal(reader.timing('haRules').usualMs, 0);
   });
 
   it('applies a cluster failure to unrequested lists until the cluster recovers', async () => {
@@ -214,8 +214,8 @@ describe('list timing', () => {
     await clock.advance(5_000);
     fail(failure('timeout'));
     await Promise.all(readings);
-    assert.equal(reader.pace('haRules').slowFailure?.code, 'timeout');
+    assert.equal(reader.timing('haRules').slowFailure?.code, 'timeout');
     await reader.read('haStatus');
-    assert.deepEqual([reader.pace('haRules').slowFailure, reader.pace('nodes').slowFailure], [null, null]);
+    assert.deepEqual([reader.timing('haRules').slowFailure, reader.timing('nodes').slowFailure], [null, null]);
   });
 });

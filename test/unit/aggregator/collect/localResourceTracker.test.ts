@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
-import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
+import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestPace.ts';
 import { LocalResourceTracker } from '../../../../src/aggregator/collect/localResourceTracker.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
@@ -46,7 +46,7 @@ class Fixture {
   readonly #cache: GuestConfigCache;
   readonly tracker: LocalResourceTracker;
 
-  constructor(throttle = new GuestPace()) {
+  constructor(throttle = new GuestReadThrottle()) {
     this.#cache = new GuestConfigCache({
       get: (path) => this.#get(path),
       clock: this.clock,
@@ -302,7 +302,7 @@ describe('local resource tracking across many clusters', () => {
       [0.1, 100],
       [0.3, 50],
     ] as const) {
-      const pace = new GuestPace(() => load);
+      const pace = new GuestReadThrottle(() => load);
       const all = Array.from({ length: 20 }, () => new Fixture(pace));
       for (const k of all) {
         k.tracker.update(picture(many));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
-import { PollPace } from '../../../../src/aggregator/collect/pollPace.ts';
+import { AdaptivePollInterval } from '../../../../src/aggregator/collect/pollPace.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, readerOver } from './harness.ts';
@@ -10,14 +10,14 @@ describe('the poll interval', () => {
   async function intervals(shares: readonly number[]): Promise<number[]> {
     const clock = new FakeClock();
     let busyMs = 0;
-    const pace = new PollPace({ clock, intervalMs: 5_000, busyMs: () => busyMs });
+    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, busyMs: () => busyMs });
     const seen: number[] = [];
     for (const share of shares) {
-      const { intervalMs } = pace;
+      const { intervalMs } = interval;
       await clock.advance(intervalMs);
       busyMs += share * intervalMs;
-      pace.note();
-      seen.push(pace.intervalMs);
+      interval.note();
+      seen.push(interval.intervalMs);
     }
     return seen;
   }
@@ -33,10 +33,10 @@ describe('the poll interval', () => {
 
   it('stays constant if the load is unknown', async () => {
     const clock = new FakeClock();
-    const pace = new PollPace({ clock, intervalMs: 5_000, busyMs: null });
+    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, busyMs: null });
     await clock.advance(60_000);
-    pace.note();
-    assert.deepEqual([pace.intervalMs, pace.load], [5_000, 0]);
+    interval.note();
+    assert.deepEqual([interval.intervalMs, interval.load], [5_000, 0]);
   });
 });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
+import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestPace.ts';
 import { createReadingTurns, GuestReader } from '../../../../src/aggregator/collect/guestReader.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
@@ -51,7 +51,7 @@ describe('a guest configuration view in a large fleet', () => {
       rereadMs: 3_600_000,
       read: async () => starts.push(clock.now()),
     });
-    reader.pace = new GuestPace(() => 0, 1_000);
+    reader.throttle = new GuestReadThrottle(() => 0, 1_000);
     const guests = [101, 102, 103].map((vmid) => ({ vmid, kind: 'qemu' as const, node: 'pve1' }));
     reader.note(guests, { online: new Set(['pve1']), isReadable: true });
     reader.setOn(true);

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { FollowPace } from '../../../../src/aggregator/netbox/followPace.ts';
+import { SyncThrottle } from '../../../../src/aggregator/netbox/followPace.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('the throttle for triggered NetBox syncs', () => {
   /** Returns the longest delay in seconds for changes at this interval and comparisons of this duration. */
   const longestWait = async (everyS: number, tookS: number, forS: number): Promise<number> => {
     const clock = new FakeClock();
-    const pace = new FollowPace(clock);
+    const throttle = new SyncThrottle(clock);
     let longest = 0;
     for (const endMs = clock.monotonicMs() + forS * 1_000; clock.monotonicMs() < endMs; ) {
-      const { waitMs } = pace;
+      const { waitMs } = throttle;
       longest = Math.max(longest, waitMs / 1_000);
       await clock.advance(waitMs + tookS * 1_000);
-      pace.noteComparison(tookS * 1_000);
+      throttle.noteComparison(tookS * 1_000);
       await clock.advance(everyS * 1_000);
     }
     return longest;

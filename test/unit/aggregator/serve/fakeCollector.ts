@@ -3,7 +3,7 @@ import type {
   ClusterReader,
   EndpointAddress,
   FleetCollector,
-  ListPace,
+  ListTiming,
   Reading,
 } from '../../../../src/aggregator/collector.ts';
 import { Emitter } from '../../../../src/base/event.ts';
@@ -55,7 +55,7 @@ export class FakeReader implements ClusterReader {
   readonly calls: ClusterList[] = [];
   answers: Answers;
   /** Returned for every list. */
-  listPace: ListPace = { usualMs: null, slowFailure: null, underWayMs: null };
+  listTiming: ListTiming = { usualMs: null, slowFailure: null, underWayMs: null };
   /** `null` falls back to the key. With `'never'`, the name does not resolve. */
   pveName: string | null | 'never';
 
@@ -66,8 +66,8 @@ export class FakeReader implements ClusterReader {
     this.pveName = key;
   }
 
-  pace(): ListPace {
-    return this.listPace;
+  timing(): ListTiming {
+    return this.listTiming;
   }
 
   name(): Promise<string> {

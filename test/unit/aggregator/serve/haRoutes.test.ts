@@ -338,7 +338,7 @@ describe('proxbox-api HA routes', () => {
 
     it('waits longer for a cluster that is typically slow', async () => {
       const wan = new FakeReader('wan');
-      wan.listPace = { usualMs: 1_500, slowFailure: null, underWayMs: null };
+      wan.listTiming = { usualMs: 1_500, slowFailure: null, underWayMs: null };
       let answer: (value: ReturnType<typeof read>) => void = () => undefined;
       wan.answers.haStatus = new Promise((resolve) => {
         answer = resolve;
@@ -368,7 +368,7 @@ describe('proxbox-api HA routes', () => {
         [2_000, 0],
       ] as const) {
         const underWayMs = waitedMs === 0 ? null : waitedMs;
-        hanging.listPace = { usualMs: 20, slowFailure: null, underWayMs };
+        hanging.listTiming = { usualMs: 20, slowFailure: null, underWayMs };
         const pending = ask('/proxmox/cluster/ha/status');
         await reachWait();
         await clock.advance(leftMs);
@@ -384,7 +384,7 @@ describe('proxbox-api HA routes', () => {
     it('does not wait for the retry of a slow failure', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const slowFailure = fleetError('no answer within 5000 ms');
-      hanging.listPace = { usualMs: 20, slowFailure, underWayMs: null };
+      hanging.listTiming = { usualMs: 20, slowFailure, underWayMs: null };
       const { ask, clock } = startTestServer([hanging, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(rows[0]?.status, 'error: no answer within 5000 ms');
@@ -394,7 +394,7 @@ describe('proxbox-api HA routes', () => {
 
     it('waits for that retry if no other cluster is selected', async () => {
       const back = new FakeReader('back', { haStatus: read({ id: 'quorum', type: 'quorum', status: 'OK' }) });
-      back.listPace = { usualMs: 20, slowFailure: fleetError('was away'), underWayMs: null };
+      back.listTiming = { usualMs: 20, slowFailure: fleetError('was away'), underWayMs: null };
       const { ask } = startTestServer([back, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status?name=back')).body as Row[];
       assert.deepEqual(
@@ -445,7 +445,7 @@ describe('proxbox-api HA routes', () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       hanging.pveName = 'never';
       const slowFailure = fleetError('no answer within 5000 ms');
-      hanging.listPace = { usualMs: 20, slowFailure, underWayMs: null };
+      hanging.listTiming = { usualMs: 20, slowFailure, underWayMs: null };
       const { ask, clock } = startTestServer([hanging]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
