@@ -66,7 +66,7 @@ export interface OpenAggregatorOptions
   /** The interval for polling a Proxmox task. Default: 1,000. */
   readonly taskPauseMs?: number;
   /** How long the status of a task may be unavailable. Default: two minutes. */
-  readonly taskPatienceMs?: number;
+  readonly taskTimeoutMs?: number;
 }
 
 export interface OpenedAggregator {
@@ -239,7 +239,7 @@ function historyPlace(
 
 async function openWriteSide(
   store: Store,
-  { config, logger, taskPauseMs, taskPatienceMs, allowedHosts, ownFolder }: OpenAggregatorOptions,
+  { config, logger, taskPauseMs, taskTimeoutMs, allowedHosts, ownFolder }: OpenAggregatorOptions,
   clusters: ClusterSet,
   hasConfiguredKeys: boolean,
 ): Promise<WriteSide> {
@@ -266,7 +266,7 @@ async function openWriteSide(
     owner: store.processId,
     isStoreAway,
     ...(taskPauseMs === undefined ? {} : { taskPauseMs }),
-    ...(taskPatienceMs === undefined ? {} : { taskPatienceMs }),
+    ...(taskTimeoutMs === undefined ? {} : { taskTimeoutMs }),
   });
   const consoles = new ConsoleService({
     intent,

@@ -11,7 +11,7 @@ export type ShutdownKind = 'shutdown' | 'reboot';
 /** The lock is released after this many rounds without a service. */
 const idleRounds = 60;
 /** How long a restarting LRM tries to regain its lock before it exits, in seconds. */
-const restartPatienceS = 90;
+const restartTimeoutS = 90;
 
 const noJobStates = new Set<ServiceState>(['recovery', 'freeze', 'request_start']);
 
@@ -229,7 +229,7 @@ export class Lrm {
     if (!this.#wantsExit) return false;
     if (this.#isBusy()) {
       this.#env.err();
-      if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceS <= restartPatienceS) return false;
+      if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceS <= restartTimeoutS) return false;
       this.#env.err();
       return true;
     }

@@ -26,7 +26,7 @@ interface End {
    * For a result that only the timeout decides. All others get a long timeout, so that a slow machine cannot change
    * them.
    */
-  readonly taskPatienceMs?: number;
+  readonly taskTimeoutMs?: number;
 }
 
 const isTask = ({ by }: Sent): boolean => by === 'task';
@@ -49,7 +49,7 @@ const ends: Readonly<Record<string, End>> = {
   'is rejected with an error': {
     fault: { kind: 'refuse', error: 'got timeout' },
     outcome: 'refused',
-    taskPatienceMs: 5_000,
+    taskTimeoutMs: 5_000,
   },
   'returns an error after its task started': { fault: { kind: 'unlisted' }, isFor: isTask, outcome: 'done' },
   'is partly applied': {
@@ -88,10 +88,10 @@ describe('the result of every guest change sent to Proxmox', () => {
 
   for (const [
     end,
-    { fault, isFor = () => true, outcome, isUnknown = false, taskPatienceMs = 120_000 },
+    { fault, isFor = () => true, outcome, isUnknown = false, taskTimeoutMs = 120_000 },
   ] of Object.entries(ends))
     it(`is reported correctly when the call ${end}`, async () => {
-      service = await startIntentService({ taskPauseMs: 50, taskPatienceMs, callDeadlineMs: 60_000 });
+      service = await startIntentService({ taskPauseMs: 50, taskTimeoutMs, callDeadlineMs: 60_000 });
       await switchOn(service);
       const cases = Object.entries(sentForGuests(service))
         .filter(([, one]) => isFor(one))

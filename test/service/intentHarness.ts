@@ -60,7 +60,7 @@ export interface IntentServiceOptions {
   /** Interval between polls of a task. Default 10. */
   readonly taskPauseMs?: number;
   /** How long a task may be unreachable. */
-  readonly taskPatienceMs?: number;
+  readonly taskTimeoutMs?: number;
 }
 
 export async function startIntentService(options: IntentServiceOptions = {}): Promise<IntentService> {
@@ -100,7 +100,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
       random: () => 0.5,
       allowedHosts: loopbackHosts,
       taskPauseMs: options.taskPauseMs ?? 10,
-      ...(options.taskPatienceMs === undefined ? {} : { taskPatienceMs: options.taskPatienceMs }),
+      ...(options.taskTimeoutMs === undefined ? {} : { taskTimeoutMs: options.taskTimeoutMs }),
     });
     opened.push(one);
     urls.push(await one.app.listen({ host: '127.0.0.1', port: 0 }));

@@ -44,7 +44,7 @@ export interface IntentServiceOptions {
   /** Interval between polls of a task. Default: one second. */
   readonly taskPauseMs?: number;
   /** How long a task may be unreachable. Default: two minutes. */
-  readonly taskPatienceMs?: number;
+  readonly taskTimeoutMs?: number;
 }
 
 /** How long a plan may be applied. */
@@ -75,7 +75,7 @@ export class IntentService {
     const taskRunner = new TaskRunner({
       clock,
       pollMs: options.taskPauseMs ?? 1_000,
-      timeoutMs: options.taskPatienceMs ?? 120_000,
+      timeoutMs: options.taskTimeoutMs ?? 120_000,
       isClaimed: (upid) => store.runs.isTaskClaimed(upid),
     });
     const tasks = { taskRunner };

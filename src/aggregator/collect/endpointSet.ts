@@ -45,7 +45,7 @@ const vitalPaths: ReadonlySet<string> = new Set([statusPath, '/cluster/ha/status
  * Other addresses are probed when a critical request takes this long, or a multiple of the last duration if that is
  * longer. The last duration is capped at this value.
  */
-const patienceMs = 500;
+const failoverDelayMs = 500;
 const usualTimes = 4;
 
 /**
@@ -63,7 +63,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /** The number of overdue critical requests. */
   #overdue = 0;
   /** The duration of the last critical request. It starts high because the first requests must open connections. */
-  #usualMs = patienceMs;
+  #usualMs = failoverDelayMs;
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
   readonly #unanswered = new Map<string, { readonly failures: number; readonly untilMs: number }>();
   #changedAtMs = Number.NEGATIVE_INFINITY;
@@ -225,18 +225,18 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     const startedMs = this.#clock.monotonicMs();
     return new Promise((resolve, reject) => {
       let isOverdue = false;
-      const patience = vitalPaths.has(path)
+      const failoverTimer = vitalPaths.has(path)
         ? this.#clock.setTimeout(
             () => {
               isOverdue = true;
               this.#overdue += 1;
               this.#relieve();
             },
-            Math.max(patienceMs, usualTimes * this.#usualMs),
+            Math.max(failoverDelayMs, usualTimes * this.#usualMs),
           )
         : null;
       const end = (): void => {
-        patience?.dispose();
+        failoverTimer?.dispose();
         if (isOverdue) this.#overdue -= 1;
         isOverdue = false;
         this.#waits.delete(leave);
@@ -248,7 +248,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
       this.#waits.add(leave);
       sent.then(
         (data) => {
-          if (patience !== null) this.#usualMs = Math.min(patienceMs, this.#clock.monotonicMs() - startedMs);
+          if (failoverTimer !== null) this.#usualMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
           end();
           resolve({ data });
         },

@@ -11,7 +11,7 @@ interface CallBefore {
   readonly sent: Promise<unknown>;
   /** Resolves when the request succeeds or fails. */
   readonly ended: Promise<unknown>;
-  readonly patienceMs: number;
+  readonly maxWaitMs: number;
 }
 
 /**
@@ -19,13 +19,13 @@ interface CallBefore {
  * briefly.
  */
 export class SerialQueue {
-  readonly #patienceMs: number;
+  readonly #minWaitMs: number;
   readonly #clock: Clock;
-  #before: CallBefore = { sent: Promise.resolve(), ended: Promise.resolve(), patienceMs: 0 };
+  #before: CallBefore = { sent: Promise.resolve(), ended: Promise.resolve(), maxWaitMs: 0 };
 
   /** @param maxWaitMs how long to wait for the previous request, unless it typically takes longer. */
-  constructor(patienceMs: number, clock: Clock) {
-    this.#patienceMs = patienceMs;
+  constructor(maxWaitMs: number, clock: Clock) {
+    this.#minWaitMs = maxWaitMs;
     this.#clock = clock;
   }
 
@@ -35,13 +35,13 @@ export class SerialQueue {
    * @param typicalMs the typical duration of the request, if known.
    */
   run<T>(call: () => Promise<T>, usualMs: number | null = null): Promise<T> {
-    const { sent, ended, patienceMs } = this.#before;
-    const turn = sent.then(() => withLimit(ended, this.#clock, patienceMs));
+    const { sent, ended, maxWaitMs } = this.#before;
+    const turn = sent.then(() => withLimit(ended, this.#clock, maxWaitMs));
     const answer = turn.then(call);
     this.#before = {
       sent: turn,
       ended: answer.catch(() => undefined),
-      patienceMs: Math.max(this.#patienceMs, Math.min(longestMs, usualTimes * (usualMs ?? 0))),
+      maxWaitMs: Math.max(this.#minWaitMs, Math.min(longestMs, usualTimes * (usualMs ?? 0))),
     };
     return answer;
   }

@@ -22,7 +22,7 @@ import { storeMessages } from './storeMessages.ts';
 /** Connects Kysely to Node's built-in SQLite. */
 
 /** How long a statement waits for another writing process, and the delay between attempts. */
-const patienceMs = 10_000;
+const busyTimeoutMs = 10_000;
 const pauseMs = 10;
 
 /** SQLITE_BUSY. Extended result codes have it in their lowest byte. */
@@ -194,7 +194,7 @@ async function patiently<T>(run: () => Promise<T>): Promise<T> {
     try {
       return await run();
     } catch (error) {
-      if (!isBusy(error) || performance.now() - startedMs >= patienceMs) throw error;
+      if (!isBusy(error) || performance.now() - startedMs >= busyTimeoutMs) throw error;
     }
     await sleep(pauseMs);
   }

@@ -10,7 +10,7 @@ import { FleetTreeProvider, type RowElement } from './fleetTreeProvider.ts';
 
 const revealAttempts = 3;
 /** Maximum time to wait for VS Code to report a new selection. */
-const selectionPatienceMs = 1_000;
+const selectionTimeoutMs = 1_000;
 
 /** Manages the view's rows, message and badge. */
 export class FleetTreeView implements Disposable {
@@ -87,7 +87,7 @@ export class FleetTreeView implements Disposable {
       const subscription = this.#view.onDidChangeSelection(() => {
         if (isSelected()) end();
       });
-      const timer = setTimeout(end, selectionPatienceMs);
+      const timer = setTimeout(end, selectionTimeoutMs);
     });
   }
 

@@ -3,7 +3,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 /** Runs idempotent work, and retries it until the store is available. */
 export type Patiently = <T>(work: () => Promise<T>) => Promise<T>;
 
-export interface PatienceOptions {
+export interface StoreRetryOptions {
   readonly clock: Clock;
   /** Whether an error means that the database server did not respond. */
   readonly isStoreAway: (error: unknown) => boolean;
@@ -17,7 +17,7 @@ const pauseMs = 500;
  * Creates the retry function that lets a run survive a database restart. No other process could continue the run in
  * the meantime anyway. Ownership of the run is checked once the store responds again.
  */
-export function patience({ clock, isStoreAway, isStopped }: PatienceOptions): Patiently {
+export function createStoreRetry({ clock, isStoreAway, isStopped }: StoreRetryOptions): Patiently {
   return async (work) => {
     for (;;) {
       try {

@@ -10,7 +10,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
-import { patience } from './patience.ts';
+import { createStoreRetry } from './patience.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
@@ -216,7 +216,7 @@ export class RunEngine {
     const { store, logger } = this.#options;
     const { run_uuid: uuid } = found.run;
     const isStopped = (): boolean => this.#isDisposed;
-    const patiently = patience({ ...this.#options, isStopped });
+    const patiently = createStoreRetry({ ...this.#options, isStopped });
     const running = new RunWorker(found, work, { ...this.#options, patiently, isStopped })
       .run()
       .catch(async (error: unknown) => {

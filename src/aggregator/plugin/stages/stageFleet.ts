@@ -16,7 +16,7 @@ export interface StageFleetOptions {
 }
 
 /** Maximum wait for a cluster's guest list. */
-const patienceMs = 60_000;
+const listTimeoutMs = 60_000;
 
 /**
  * Returns access to these clusters only. One whose guest list times out is skipped. If none is left, reading fails
@@ -73,6 +73,6 @@ async function readAnew(
     // The comparison reports why such a cluster cannot be used.
     if (record === undefined || record.freshness.error !== null || error !== null) return true;
     if (readAtMs !== null && readAtMs >= startedMs) return true;
-  } while (clock.now() - startedMs < patienceMs);
+  } while (clock.now() - startedMs < listTimeoutMs);
   return false;
 }

@@ -11,7 +11,7 @@ import type { GoodEnd } from './guardedAction.ts';
 /** Checks that a guest is running again after its rollback. */
 
 /** How long to wait for a start task to appear, in seconds. HA needs several rounds. A running task is always awaited. */
-const patienceS = 180;
+const startTimeoutS = 180;
 
 const startTasks = ['qmstart', 'vzstart', 'hastart'];
 
@@ -27,7 +27,7 @@ export async function leftAfterStart(
   end: GoodEnd,
   api: ClusterApi,
 ): Promise<readonly string[] | null> {
-  const isLate = end.sinceEndS >= patienceS;
+  const isLate = end.sinceEndS >= startTimeoutS;
   try {
     const guest = await locateGuest(api, record.vmid);
     if (guest === null) return [approvedActionMessages.guestGone()];
