@@ -7,7 +7,7 @@ import { heading } from './heading.ts';
 import { act } from './host.ts';
 import { drawLine } from './line.ts';
 import { chartKey, PercentChart } from './percentChart.ts';
-import { drawPicture } from './picture.ts';
+import { renderDiagram } from './picture.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
 import { TableElement } from './table/tableElement.ts';
@@ -45,7 +45,7 @@ export function drawBlock(block: Block | TableChange, level = 2): TemplateResult
     case 'choices':
       return drawChoices(block);
     case 'picture':
-      return drawPicture(block);
+      return renderDiagram(block);
     case 'section':
       return drawSection(block, level);
   }

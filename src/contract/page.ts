@@ -145,24 +145,24 @@ export interface Choice {
 }
 
 /** A before-and-after diagram in columns. The page's text serves as its alternative for screen readers. */
-export interface PictureBlock {
+export interface DiagramBlock {
   readonly kind: 'picture';
   /** A heading for the columns, such as "Nodes". */
   readonly caption: string;
-  readonly columns: readonly PictureColumn[];
+  readonly columns: readonly DiagramColumn[];
 }
 
-export interface PictureColumn {
+export interface DiagramColumn {
   readonly title: string;
   readonly state: StateView;
   /** Draws the column as offline. */
   readonly isGone: boolean;
-  readonly before: readonly PictureCell[];
-  readonly after: readonly PictureCell[];
+  readonly before: readonly DiagramCell[];
+  readonly after: readonly DiagramCell[];
   readonly note: string;
 }
 
-export interface PictureCell {
+export interface DiagramCell {
   readonly label: string;
   readonly state: StateView;
 }
@@ -220,7 +220,7 @@ export type Block =
   | FactsBlock
   | ChartBlock
   | ChoicesBlock
-  | PictureBlock
+  | DiagramBlock
   | SectionBlock;
 
 /** A top-level block. Updates replace the block with the same ID. */

@@ -6,7 +6,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { type Simulator, type SimulatorOptions, startSimulator } from '../../src/simulator/simulator.ts';
 import type { Figure } from './figure.ts';
-import { freshPicture } from './freshPicture.ts';
+import { waitForFreshData } from './freshPicture.ts';
 
 /** How long healthy clusters are watched for failures, seconds; 600 for the figure in the documents. */
 const watchedS = Number(process.env.BENCH_WATCH_S ?? 30);
@@ -47,13 +47,13 @@ export async function measureConnections(): Promise<Figure[]> {
 async function measureLostAddress(): Promise<Figure> {
   const simulator = await start({ clusters: ['lab'], listenersPerCluster: 3, ownAddresses: true });
   const { collector, stop } = await read(simulator);
-  await freshPicture(collector, 0, 0, null);
+  await waitForFreshData(collector, 0, 0, null);
   // A round shows its parts as they come, so that the first one is over only when the next begins.
   await pause(2_000);
-  const answering = await freshPicture(collector, 0, systemClock.now(), null);
+  const answering = await waitForFreshData(collector, 0, systemClock.now(), null);
   simulator.faults.get('lab')?.set({ kind: 'hang', endpoint: 0 });
   const lostMs = systemClock.now();
-  await freshPicture(collector, 0, lostMs, answering);
+  await waitForFreshData(collector, 0, lostMs, answering);
   const value = (systemClock.now() - lostMs) / 1000;
   await stop();
   return {

@@ -6,7 +6,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { type Death, PlayedNode } from '../support/playedNode.ts';
 import type { Figure } from './figure.ts';
-import { freshPicture } from './freshPicture.ts';
+import { waitForFreshData } from './freshPicture.ts';
 
 const vital = ['/cluster/status', '/cluster/ha/status/current'];
 
@@ -51,14 +51,14 @@ export async function measureFailover(): Promise<Figure[]> {
     return await Promise.all(
       clusters.map(async ({ way, death, nodes }, index): Promise<Figure> => {
         // The first rounds make connections and learn how long answers take.
-        await freshPicture(collector, index, 0, null);
-        const answering = await freshPicture(collector, index, Date.now(), null);
+        await waitForFreshData(collector, index, 0, null);
+        const answering = await waitForFreshData(collector, index, Date.now(), null);
         const dying = answering === 'n1' ? nodes[0] : nodes[1];
         const diedMs = Date.now();
         const startedMs = performance.now();
         if (death === null) dying.stop();
         else dying.death = death;
-        await freshPicture(collector, index, diedMs, answering);
+        await waitForFreshData(collector, index, diedMs, answering);
         return {
           name: `one of two addresses ${way}: until the picture is fresh`,
           value: (performance.now() - startedMs) / 1000,

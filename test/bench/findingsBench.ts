@@ -1,5 +1,5 @@
 import { findFindings } from '../../src/ha/checks/findFindings.ts';
-import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../src/ui/checks/haDocument.ts';
 import { problemsOf } from '../../src/ui/checks/problems.ts';
 import {
@@ -17,7 +17,7 @@ const resourceCount = 5_000;
 const ruleCount = 200;
 
 /** A large cluster with a third of its rules for nodes, for keeping apart and for keeping together, many of them broken. */
-function largePicture(): ClusterPicture {
+function largeSnapshot(): ClusterSnapshot {
   const names = Array.from({ length: nodeCount }, (_, index) => `pve${index + 1}`);
   const nodeOf = (index: number): string => names[index % nodeCount] ?? '';
   const members = (index: number, count: number): string[] =>
@@ -51,10 +51,10 @@ function largePicture(): ClusterPicture {
 
 /** Findings of a large cluster, and the document at whose lines they stand. */
 export async function measureFindings(): Promise<Figure[]> {
-  const picture = largePicture();
+  const snapshot = largeSnapshot();
   const find = () =>
     findFindings({
-      picture,
+      snapshot,
       notCurrent: null,
       nowMs: builtAtMs,
       atRestSinceMs: 0,
@@ -79,7 +79,7 @@ export async function measureFindings(): Promise<Figure[]> {
     },
     {
       name: `their document and problems, ${findings.length} findings`,
-      value: median(() => problemsOf(findings, haDocument(picture, 'prod'))),
+      value: median(() => problemsOf(findings, haDocument(snapshot, 'prod'))),
       unit: 'ms',
       goal: 100,
     },

@@ -4,10 +4,10 @@ import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { whatIf } from '../../src/ha/prediction/whatIf.ts';
-import { largePicture } from './largePicture.ts';
+import { largeSnapshot } from './largePicture.ts';
 
-const picture = largePicture('static');
-const { cluster, ...lists } = picture;
+const snapshot = largeSnapshot('static');
+const { cluster, ...lists } = snapshot;
 const head = { schemaVersion: 1, epoch: 'bench', seq: 1, serverTimeMs: 0, aggregatorVersion: 'bench' };
 const records = (): FleetSnapshot =>
   structuredClone({ ...head, ...emptyRecords(), ...lists, clusters: [cluster] }) as FleetSnapshot;
@@ -16,6 +16,6 @@ warmUpPrediction({ onDidChange: changed.event, records }, systemClock);
 changed.fire({ ...head, upserted: records(), removed: [] });
 setTimeout(() => {
   const start = performance.now();
-  whatIf(picture, [picture.nodes[0]?.name ?? '']);
+  whatIf(snapshot, [snapshot.nodes[0]?.name ?? '']);
   console.log(performance.now() - start);
 }, 1_500);

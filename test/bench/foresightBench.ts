@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../src/ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../src/ha/prediction/maintenance.ts';
 import { whatIf } from '../../src/ha/prediction/whatIf.ts';
 import type { Figure } from './figure.ts';
-import { largePicture, nodeCount, nodeNames, resourceCount } from './largePicture.ts';
+import { largeSnapshot, nodeCount, nodeNames, resourceCount } from './largePicture.ts';
 
 /** Milliseconds of the first question that a new process is asked. */
 function firstInProcess(): number {
@@ -16,18 +16,18 @@ function firstInProcess(): number {
 /** Foresight over a large cluster: one node lost, and each node lost in turn. */
 export async function measurePredictions(): Promise<Figure[]> {
   const names = nodeNames;
-  const picture = largePicture('basic');
-  const byLoad = largePicture('static');
-  const time = (lost: readonly string[], reported = picture): number => {
+  const snapshot = largeSnapshot('basic');
+  const byLoad = largeSnapshot('static');
+  const time = (lost: readonly string[], reported = snapshot): number => {
     const start = performance.now();
     const { resources } = whatIf(reported, lost);
     if (resources.length === 0) throw new Error('nothing was foreseen');
     return performance.now() - start;
   };
-  const inTurn = (reported: ClusterPicture): number =>
+  const inTurn = (reported: ClusterSnapshot): number =>
     names.reduce((sum, name) => sum + time([name], reported), 0);
   const first = names[0] ?? '';
-  const median = (reported: ClusterPicture): number => {
+  const median = (reported: ClusterSnapshot): number => {
     time([first], reported);
     const times = Array.from({ length: 7 }, () => time([first], reported)).sort((a, b) => a - b);
     return times[3] ?? 0;
@@ -41,7 +41,7 @@ export async function measurePredictions(): Promise<Figure[]> {
   return [
     {
       name: `what-if for one of ${nodeCount} nodes with ${resourceCount} HA resources`,
-      value: median(picture),
+      value: median(snapshot),
       unit: 'ms',
       goal: 100,
     },
@@ -53,7 +53,7 @@ export async function measurePredictions(): Promise<Figure[]> {
     },
     {
       name: `what-if for each of ${nodeCount} nodes in turn`,
-      value: inTurn(picture),
+      value: inTurn(snapshot),
       unit: 'ms',
       goal: 3_000,
     },
@@ -71,13 +71,13 @@ export async function measurePredictions(): Promise<Figure[]> {
     },
     {
       name: `maintenance readiness of one of ${nodeCount} nodes with ${resourceCount} HA resources`,
-      value: once(() => maintenanceReadiness(picture, first)),
+      value: once(() => maintenanceReadiness(snapshot, first)),
       unit: 'ms',
       goal: 250,
     },
     {
       name: `explaining one placement among ${resourceCount} HA resources`,
-      value: once(() => explainPlacement(picture, 'vm:100')),
+      value: once(() => explainPlacement(snapshot, 'vm:100')),
       unit: 'ms',
       goal: 250,
     },

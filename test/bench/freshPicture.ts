@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetCollector } from '../../src/aggregator/collector.ts';
 
 /** Resolves with the node that answers once a cluster was read after a moment, by another node than the given one. */
-export async function freshPicture(
+export async function waitForFreshData(
   collector: Pick<FleetCollector, 'snapshot'>,
   cluster: number,
   sinceMs: number,

@@ -1,4 +1,4 @@
-import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildGuest, buildMaster, buildNode, buildResource } from '../support/fleetBuilders.ts';
 
 export const nodeCount = 32;
@@ -6,7 +6,7 @@ export const resourceCount = 5_000;
 export const nodeNames = Array.from({ length: nodeCount }, (_, index) => `pve${index + 1}`);
 
 /** A cluster of many nodes, all of whose guests are HA resources without rules. */
-export function largePicture(scheduler: 'basic' | 'static'): ClusterPicture {
+export function largeSnapshot(scheduler: 'basic' | 'static'): ClusterSnapshot {
   const places = Array.from({ length: resourceCount }, (_, index) => ({
     vmid: 100 + index,
     node: nodeNames[index % nodeCount] ?? '',

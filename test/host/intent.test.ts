@@ -305,8 +305,8 @@ describe('intent documents in a real extension host', () => {
   it("create a request that its requester cannot approve, in the connection's own store", async () => {
     const views = await parts.write.load();
     await views.poller.refresh();
-    const [request] = views.poller.picture('intent')?.requests ?? [];
-    assert.ok(request, JSON.stringify(views.poller.pictures));
+    const [request] = views.poller.snapshot('intent')?.requests ?? [];
+    assert.ok(request, JSON.stringify(views.poller.snapshots));
     assert.equal(request.may?.approve.allowed, false);
     await answering(
       'showErrorMessage',
@@ -317,7 +317,7 @@ describe('intent documents in a real extension host', () => {
           requestId: request.id,
         }),
     );
-    assert.equal((await views.poller.picture('intent'))?.me?.four_eyes, true);
+    assert.equal((await views.poller.snapshot('intent'))?.me?.four_eyes, true);
     assert.ok(existsSync(path.join(parts.globalStorageUri.fsPath, 'stores', 'intent.db')));
     const rows = views.deletions.getChildren();
     for (const row of rows) assert.ok(views.deletions.getTreeItem(row).accessibilityInformation?.label);
@@ -325,7 +325,7 @@ describe('intent documents in a real extension host', () => {
 
   it('open only one page per request', async () => {
     const { poller: desk } = await parts.write.load();
-    const [request] = desk.picture('intent')?.requests ?? [];
+    const [request] = desk.snapshot('intent')?.requests ?? [];
     assert.ok(request);
     const address = { connectionId: 'intent', requestId: request.id };
     await Promise.all([1, 2, 3].map(() => vscode.commands.executeCommand('proxbox.deletion.open', address)));
@@ -350,7 +350,7 @@ describe('intent documents in a real extension host', () => {
     await intent.apply('lab', { runUuid: 'two-deletions', diffs, planHash: planHash ?? '' });
     const { poller: desk } = await parts.write.load();
     const requests = () =>
-      (desk.picture('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
+      (desk.snapshot('intent')?.requests ?? []).filter(({ vmid }) => vmid === 110 || vmid === 111);
     const watched = desk.watch();
     await eventually('two requests', () => (requests().length === 2 ? true : undefined), requests);
     watched.dispose();

@@ -27,7 +27,7 @@ describe('NetBox in a real extension host', () => {
   let netbox: NetBoxUnderTest;
   let views: NetBoxViews;
 
-  const picture = () => views.poller.picture('kept');
+  const snapshot = () => views.poller.snapshot('kept');
   const writes = (): number =>
     netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? Number.NaN;
 
@@ -71,14 +71,14 @@ describe('NetBox in a real extension host', () => {
   it('is compared when its view opens, and lists the differences without writing', async () => {
     await eventually(
       'the server to report its NetBox',
-      () => picture(),
-      () => views.poller.pictures,
+      () => snapshot(),
+      () => views.poller.snapshots,
     );
     await vscode.commands.executeCommand('proxbox.netbox.focus');
     const difference = await eventually(
       'a comparison',
-      () => picture()?.difference ?? undefined,
-      () => picture(),
+      () => snapshot()?.difference ?? undefined,
+      () => snapshot(),
     );
     assert.ok(difference.changes.some(({ subject }) => subject === 'vm:lab/101'));
     const [server] = views.view.getChildren();
@@ -122,7 +122,7 @@ describe('NetBox in a real extension host', () => {
     const object = await eventually(
       'the guest to be known in NetBox',
       () => parts.services.model.netbox(guest)?.object ?? undefined,
-      () => picture()?.state,
+      () => snapshot()?.state,
     );
     assert.equal(object.site, 'Proxmox Default Site - lab');
     assert.deepEqual(
@@ -138,10 +138,10 @@ describe('NetBox in a real extension host', () => {
   /** Compares again, runs a command, confirms its dialog and waits for the update. Resolves to the dialog's text. */
   const agreeTo = async (command: string, button: string): Promise<string> => {
     const target = { connectionId: 'kept', subjects: [] };
-    const isAtRest = () => (picture()?.difference == null || picture()?.isComparing ? undefined : true);
-    await eventually('the comparison after the last update', isAtRest, picture);
+    const isAtRest = () => (snapshot()?.difference == null || snapshot()?.isComparing ? undefined : true);
+    await eventually('the comparison after the last update', isAtRest, snapshot);
     await vscode.commands.executeCommand('proxbox.netbox.compare', target);
-    const before = picture()?.state.lastUpdate?.run;
+    const before = snapshot()?.state.lastUpdate?.run;
     let question = '';
     await answering(
       'showWarningMessage',
@@ -151,8 +151,8 @@ describe('NetBox in a real extension host', () => {
       },
       () => vscode.commands.executeCommand(command, target) as Promise<unknown>,
     );
-    const hasEnded = () => (picture()?.state.lastUpdate?.run === before ? undefined : true);
-    await eventually('the update', hasEnded, () => [question, picture()?.state]);
+    const hasEnded = () => (snapshot()?.state.lastUpdate?.run === before ? undefined : true);
+    await eventually('the update', hasEnded, () => [question, snapshot()?.state]);
     return question;
   };
 

@@ -222,7 +222,7 @@ describe("an operator's day", function () {
     const line = 'the upgrade broke the search';
     await command('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
     const { poller: desk } = await parts.write.load();
-    const requestId = desk.picture('mira')?.requests[0]?.id;
+    const requestId = desk.snapshot('mira')?.requests[0]?.id;
     const decide = (verb: 'approve' | 'execute', connectionId: string, typed: string) =>
       command(`proxbox.deletion.${verb}`, { connectionId, requestId }, { typed });
     assert.match(

@@ -90,7 +90,7 @@ const answers: Readonly<Record<string, unknown>> = {
 };
 
 const openGuest: OpenPage = (about, surroundings) =>
-  openGuestPage(about, surroundings, { picture: () => undefined, onDidChange: new Emitter<void>().event });
+  openGuestPage(about, surroundings, { snapshot: () => undefined, onDidChange: new Emitter<void>().event });
 
 const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected: RegExp]>> = {
   capacity: [openCapacityPage, 'all', /local-lvm[\s\S]*93%/],

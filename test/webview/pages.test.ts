@@ -52,10 +52,10 @@ function records(resourceCount: number): Partial<FleetRecords> {
 }
 
 /** Creates a model with one fake connection. */
-function openModel(picture: Partial<FleetRecords>) {
+function openModel(fleetRecords: Partial<FleetRecords>) {
   const clock = new FakeClock(builtAtMs);
   const model = new FleetModel(clock);
-  const connection = new FakeConnection(picture);
+  const connection = new FakeConnection(fleetRecords);
   model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
   return { clock, model, connection };
 }

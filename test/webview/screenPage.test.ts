@@ -3,7 +3,7 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import type { FromScreen, ToScreen } from '../../src/contract/screen.ts';
 import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
-import { TextPicture } from '../../src/simulator/consoles/textPicture.ts';
+import { TextScreen } from '../../src/simulator/consoles/textPicture.ts';
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -28,7 +28,7 @@ describe('VM screen page', () => {
     server = null;
     await post({ type: 'opened', title: '101 web-1 · lab', password: given, hasTerminal: true });
     await harness.page.evaluate(takeSent);
-    const picture = new TextPicture();
+    const picture = new TextScreen();
     const shell = new SimulatedTerminal(
       { hostname: 'web-1', requiresLogin: true, upSinceMs: 0, now: () => 0 },
       (text) => picture.write(text),
@@ -37,7 +37,7 @@ describe('VM screen page', () => {
     server = new RfbServer({
       name: 'web-1',
       password,
-      picture,
+      screen: picture,
       input: shell,
       onReset: () => {
         resets += 1;

@@ -108,7 +108,7 @@ describe('timeline page in a browser', function () {
     only(bench).timeline = async () => buildEvents(events, { next });
     const feed = new TimelineFeed(feedSources(bench.model, chosen), () => builtAtMs - rangeMs[chosen.range]);
     await feed.refresh();
-    facts = { model: bench.model, choice: chosen, picture: feed.picture(), nowMs: builtAtMs };
+    facts = { model: bench.model, choice: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
     await shown.show(timelineContent(facts, table), builtAtMs);
     bench.model.dispose();
   };

@@ -27,7 +27,7 @@ describe('what-if page in a browser', function () {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
   });
 
-  const picture = pictureWith({
+  const snapshot = pictureWith({
     rules: [
       rule('gpu', {
         kind: 'nodeAffinity',
@@ -47,7 +47,7 @@ describe('what-if page in a browser', function () {
   const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
   const post = (nodes: readonly string[]) =>
     shown.show(
-      predictionContent({ nodes, mode: 'failure' }, failureAnswer(picture, 'prod', nodes), freshness),
+      predictionContent({ nodes, mode: 'failure' }, failureAnswer(snapshot, 'prod', nodes), freshness),
       Date.now(),
     );
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
@@ -115,7 +115,7 @@ describe('what-if page in a browser', function () {
       shown.show(
         predictionContent(
           { nodes: [node], mode: 'maintenance' },
-          maintenanceAnswer(picture, 'prod', node),
+          maintenanceAnswer(snapshot, 'prod', node),
           freshness,
         ),
         Date.now(),

@@ -146,7 +146,7 @@ export class DataTable {
     this.#items = visibleItems(this.#ordered, this.#layout, this.#turned);
     this.#window.setCount(this.#items.length);
     const virtual = this.#window.isOpen;
-    const picture = {
+    const frameState = {
       rowCount: this.#rows.size,
       ordered: this.#ordered,
       items: this.#items,
@@ -154,7 +154,7 @@ export class DataTable {
       virtual,
       wouldMove: this.#wouldMove,
     };
-    render(tableFrame(model, picture, this.#frameActs), this.#root);
+    render(tableFrame(model, frameState, this.#frameActs), this.#root);
     this.#drawBody(false);
     if (this.#rows.size > longAbove) this.#widths.hold();
   }

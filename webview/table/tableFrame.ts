@@ -9,7 +9,7 @@ import type { Item, OrderedRows, TableLayout } from './tableItems.ts';
 export const shortTableRows = 8;
 
 /** The table's current view state. */
-export interface FramePicture {
+export interface FrameState {
   /** Includes child rows. */
   readonly rowCount: number;
   readonly ordered: OrderedRows;
@@ -29,8 +29,8 @@ export interface FrameActs {
 }
 
 /** Renders the table with an empty `tbody` for its rows. */
-export function tableFrame(model: TableModel, picture: FramePicture, acts: FrameActs): TemplateResult {
-  const { rowCount, ordered, items, layout, virtual, wouldMove } = picture;
+export function tableFrame(model: TableModel, frameState: FrameState, acts: FrameActs): TemplateResult {
+  const { rowCount, ordered, items, layout, virtual, wouldMove } = frameState;
   const { awaited = 0 } = model;
   const { problems } = ordered;
   const total = ordered.rows.length + awaited;
@@ -72,7 +72,7 @@ export function tableFrame(model: TableModel, picture: FramePicture, acts: Frame
     ${model.notice === null ? nothing : html`<p class="notice">${model.notice}</p>`}
     ${
       items.length === 0
-        ? html`<p class="empty">${emptyText(model, picture)}</p>`
+        ? html`<p class="empty">${emptyText(model, frameState)}</p>`
         : html`<div class=${virtual ? 'scroller long' : 'scroller'}>
             <table role=${canUnfold ? 'treegrid' : virtual ? 'grid' : 'table'} aria-rowcount=${virtual ? items.length + 1 : nothing}>
               <caption class="sr">${model.title}</caption>
@@ -105,7 +105,7 @@ function moveInHead(event: KeyboardEvent): void {
   event.preventDefault();
 }
 
-function emptyText(model: TableModel, { rowCount, layout }: FramePicture): string {
+function emptyText(model: TableModel, { rowCount, layout }: FrameState): string {
   if (model.awaited !== undefined && model.awaited > 0)
     return webviewMessages.loadingRows({ count: model.awaited });
   if (rowCount === 0) return model.empty;

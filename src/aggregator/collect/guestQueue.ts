@@ -22,7 +22,7 @@ export interface QueuedGuest {
 interface Entry {
   guest: PlacedGuest;
   /** The last generation of the guest list that included this guest. */
-  picture: number;
+  generation: number;
   /** When the guest is due, on the monotonic clock. */
   dueMs: number;
   isKnown: boolean;
@@ -53,7 +53,7 @@ export class GuestQueue {
   readonly #pauses = new Map<string, Pause>();
   #online: ReadonlySet<string> = new Set();
   #isReadable = false;
-  #picture = 0;
+  #generation = 0;
 
   constructor(clock: Clock, random: () => number) {
     this.#clock = clock;
@@ -73,11 +73,11 @@ export class GuestQueue {
     this.#isReadable = place.isReadable;
     const nowMs = this.#clock.monotonicMs();
     const removed: number[] = [];
-    this.#picture += 1;
+    this.#generation += 1;
     for (const { vmid, kind, node } of guests) {
       const entry = this.#entries.get(vmid);
       if (entry?.guest.kind === kind) {
-        entry.picture = this.#picture;
+        entry.generation = this.#generation;
         if (entry.guest.node === node) continue;
         entry.guest = { vmid, kind, node };
         entry.failures = 0;
@@ -88,7 +88,7 @@ export class GuestQueue {
         this.#forget(vmid);
         const added: Entry = {
           guest: { vmid, kind, node },
-          picture: this.#picture,
+          generation: this.#generation,
           dueMs: nowMs,
           isKnown: false,
           isTaken: false,
@@ -99,8 +99,8 @@ export class GuestQueue {
       }
     }
     if (this.#entries.size > guests.length)
-      for (const [vmid, { picture }] of this.#entries) if (picture !== this.#picture) removed.push(vmid);
-    for (const vmid of removed) if (this.#entries.get(vmid)?.picture !== this.#picture) this.#forget(vmid);
+      for (const [vmid, { generation }] of this.#entries) if (generation !== this.#generation) removed.push(vmid);
+    for (const vmid of removed) if (this.#entries.get(vmid)?.generation !== this.#generation) this.#forget(vmid);
     return removed;
   }
 

@@ -21,7 +21,7 @@ export interface ChangeFollowerOptions {
    *
    * @param isPictureFresh true if the clusters do not need to be polled again
    */
-  readonly update: (request: FollowingRequest, isPictureFresh: boolean) => boolean;
+  readonly update: (request: FollowingRequest, isSnapshotFresh: boolean) => boolean;
 }
 
 /** If more guests and nodes change at once, a full sync is run instead. */

@@ -50,7 +50,7 @@ export class NetBoxSyncService implements Disposable {
     this.#options = options;
     this.#follower = new ChangeFollower({
       ...options,
-      update: (request, isPictureFresh) => this.#tryUpdate(request, isPictureFresh),
+      update: (request, isSnapshotFresh) => this.#tryUpdate(request, isSnapshotFresh),
     });
   }
 
@@ -95,7 +95,7 @@ export class NetBoxSyncService implements Disposable {
    * @param isPictureFresh true if the clusters are polled continuously and need no extra poll
    * @throws NetBoxBusy synchronously, if a sync is already running
    */
-  update(request: Omit<RunRequest, 'isDryRun'>, isPictureFresh = false): Promise<void> {
+  update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
     const lock = this.#running === null ? takeUpdateLock(config.url, clock) : null;
     if (lock === null) throw new NetBoxBusy(netboxSyncMessages.busy());
@@ -106,7 +106,7 @@ export class NetBoxSyncService implements Disposable {
       this.#running = progress;
       if (progress.step === 'writing') comparedMs ??= clock.monotonicMs();
     };
-    return this.#run({ ...request, isDryRun: false }, onProgress, isPictureFresh)
+    return this.#run({ ...request, isDryRun: false }, onProgress, isSnapshotFresh)
       .then(
         (report) => {
           this.#lastUpdate = report;
@@ -145,11 +145,11 @@ export class NetBoxSyncService implements Disposable {
   #run(
     request: RunRequest,
     onProgress: (progress: SyncProgress) => void,
-    isPictureFresh = false,
+    isSnapshotFresh = false,
   ): Promise<NetBoxReport> {
     const { config, clock, openFleet, collector } = this.#options;
     const read = openFleet(onProgress);
-    const fleet = isPictureFresh ? { ...read, refresh: async () => collector.snapshot() } : read;
+    const fleet = isSnapshotFresh ? { ...read, refresh: async () => collector.snapshot() } : read;
     return this.#withClient((client) =>
       runNetBoxUpdate({ client, config, fleet, request, clock, onProgress }),
     );
@@ -191,9 +191,9 @@ export class NetBoxSyncService implements Disposable {
   }
 
   /** Starts a sync unless one is running, and returns whether it started. */
-  #tryUpdate(request: FollowingRequest, isPictureFresh = false): boolean {
+  #tryUpdate(request: FollowingRequest, isSnapshotFresh = false): boolean {
     try {
-      void this.update({ ...everything, ...request }, isPictureFresh);
+      void this.update({ ...everything, ...request }, isSnapshotFresh);
       return true;
     } catch (error) {
       if (!(error instanceof NetBoxBusy)) throw error;

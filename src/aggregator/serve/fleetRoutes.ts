@@ -1,14 +1,14 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { routes } from '../../contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../contract/stream.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
-import { pictureOfCluster } from './pictureOfCluster.ts';
+import { toClusterSnapshot } from './pictureOfCluster.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJsonPieces } from './sendJson.ts';
@@ -32,7 +32,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   const { collector, hub, maxAgeMs, waitMs } = options;
 
   /** @param isAffected selects the guests whose local resources the prediction needs. */
-  const pictureOf = async (key: string, concerns: (guest: Guest) => boolean): Promise<ClusterPicture> => {
+  const snapshotOf = async (key: string, concerns: (guest: Guest) => boolean): Promise<ClusterSnapshot> => {
     requireCluster(collector, key);
     await collector.ensureFresh(maxAgeMs, waitMs, key);
     const concerned = collector.records(key)?.guests.filter(concerns) ?? [];
@@ -42,14 +42,14 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
         concerned.map(({ vmid }) => vmid),
         tiesWaitMs,
       );
-    const picture = pictureOfCluster(collector.records(key));
-    if (picture === null)
+    const snapshot = toClusterSnapshot(collector.records(key));
+    if (snapshot === null)
       throw ReplyError.application(
         503,
         apiErrorMessages.clusterNotRead(),
         apiErrorMessages.tryAgainShortly(),
       );
-    return picture;
+    return snapshot;
   };
 
   registrar.route(routes.fleet, async (_input, request, reply) => {
@@ -80,15 +80,15 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   });
 
   registrar.route(routes.whatIf, async ({ body }) =>
-    whatIf(await pictureOf(body.cluster, ({ node }) => body.nodes.some((lost) => lost === node)), body.nodes),
+    whatIf(await snapshotOf(body.cluster, ({ node }) => body.nodes.some((lost) => lost === node)), body.nodes),
   );
 
   registrar.route(routes.maintenanceReadiness, async ({ body }) =>
-    maintenanceReadiness(await pictureOf(body.cluster, ({ node }) => node === body.node), body.node),
+    maintenanceReadiness(await snapshotOf(body.cluster, ({ node }) => node === body.node), body.node),
   );
 
   registrar.route(routes.explainPlacement, async ({ body }) =>
-    explainPlacement(await pictureOf(body.cluster, ({ vmid }) => body.sid.endsWith(`:${vmid}`)), body.sid),
+    explainPlacement(await snapshotOf(body.cluster, ({ vmid }) => body.sid.endsWith(`:${vmid}`)), body.sid),
   );
 
   registrar.route(routes.guestDetail, async ({ params, query }) => {

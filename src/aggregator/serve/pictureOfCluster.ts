@@ -1,8 +1,8 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 
 /** Converts the records of one cluster to the input for predictions. Returns `null` if there is no such cluster. */
-export function pictureOfCluster(records: FleetRecords | null): ClusterPicture | null {
+export function toClusterSnapshot(records: FleetRecords | null): ClusterSnapshot | null {
   if (records === null) return null;
   const { clusters, ...members } = records;
   const [cluster] = clusters;

@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
-import { pictureOfCluster } from './pictureOfCluster.ts';
+import { toClusterSnapshot } from './pictureOfCluster.ts';
 
 /**
  * The number of HA resources in the sample, small enough for a few milliseconds per run. Smaller clusters need no
@@ -29,14 +29,14 @@ export function warmUpPrediction(
     const [first] = upserted.resources;
     if (first === undefined || upserted.resources.length < partSize) return;
     subscription.dispose();
-    const whole = pictureOfCluster(collector.records(first.cluster));
+    const whole = toClusterSnapshot(collector.records(first.cluster));
     if (whole === null) return;
-    const picture = partOf(whole);
-    const nodes = [...new Set(picture.resources.flatMap(({ node }) => node ?? []))];
+    const snapshot = partOf(whole);
+    const nodes = [...new Set(snapshot.resources.flatMap(({ node }) => node ?? []))];
     const run = (count: number): void => {
       const node = nodes[count % nodes.length];
       if (count === questions || node === undefined) return;
-      runWhatIf(picture, [node]);
+      runWhatIf(snapshot, [node]);
       next = clock.setTimeout(() => run(count + 1), 0);
     };
     next = clock.setTimeout(() => run(0), 0);
@@ -49,8 +49,8 @@ export function warmUpPrediction(
   };
 }
 
-function partOf(picture: ClusterPicture): ClusterPicture {
-  const resources = picture.resources.slice(0, partSize);
+function partOf(snapshot: ClusterSnapshot): ClusterSnapshot {
+  const resources = snapshot.resources.slice(0, partSize);
   const sids = new Set(resources.map(({ sid }) => sid));
-  return { ...picture, resources, guests: picture.guests.filter((guest) => sids.has(sidOf(guest))) };
+  return { ...snapshot, resources, guests: snapshot.guests.filter((guest) => sids.has(sidOf(guest))) };
 }

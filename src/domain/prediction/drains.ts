@@ -1,13 +1,13 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { drainProgress } from '../../ha/prediction/drainProgress.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 
 /** Returns the progress of each drain in a cluster, by node name. */
-export function drainsOf(picture: ClusterPicture): ReadonlyMap<string, DrainProgress> {
+export function drainsOf(snapshot: ClusterSnapshot): ReadonlyMap<string, DrainProgress> {
   return new Map(
-    picture.nodes
+    snapshot.nodes
       .filter((node) => isInMaintenance(node) === true)
-      .map(({ name }) => [name, drainProgress(picture, name)]),
+      .map(({ name }) => [name, drainProgress(snapshot, name)]),
   );
 }

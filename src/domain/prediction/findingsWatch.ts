@@ -8,7 +8,7 @@ import type { FindingsInput } from '../../ha/checks/finding.ts';
 import { disarmedDueMs } from '../../ha/checks/stack.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';
-import { pictureOf } from './pictureOf.ts';
+import { clusterSnapshotOf } from './pictureOf.ts';
 import { relevantFields } from './relevantFields.ts';
 
 /** How long changes are collected before a cluster is checked. */
@@ -92,9 +92,9 @@ export class FindingsWatch implements Disposable {
   }
 
   #check(clusterId: string, memory: Memory): void {
-    const picture = pictureOf(this.#model, clusterId);
+    const snapshot = clusterSnapshotOf(this.#model, clusterId);
     const entry = this.#model.clusterEntry(clusterId);
-    if (picture === null || entry === undefined) {
+    if (snapshot === null || entry === undefined) {
       this.#forget(clusterId);
       return;
     }
@@ -102,12 +102,12 @@ export class FindingsWatch implements Disposable {
     const notCurrent = this.#model.lastKnown(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
-    const signature = notCurrent === null ? restSignature(picture) : null;
+    const signature = notCurrent === null ? restSignature(snapshot) : null;
     if (signature !== memory.rest?.signature)
       memory.rest = signature === null ? null : { signature, sinceMs: nowMs };
     memory.seenAs = notCurrent;
     const input: FindingsInput = {
-      picture,
+      snapshot,
       notCurrent,
       nowMs: nowMs - offsetMs,
       atRestSinceMs: memory.rest === null ? null : memory.rest.sinceMs - offsetMs,

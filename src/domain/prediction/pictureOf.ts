@@ -1,8 +1,8 @@
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /** Returns a snapshot of all records of a cluster; `null` if the cluster is unknown. */
-export function pictureOf(model: FleetModel, clusterId: string): ClusterPicture | null {
+export function clusterSnapshotOf(model: FleetModel, clusterId: string): ClusterSnapshot | null {
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return null;
   const { store } = entry.connection.connection;
@@ -21,10 +21,10 @@ export function pictureOf(model: FleetModel, clusterId: string): ClusterPicture 
  * Returns a snapshot for a prediction that the user requested. Stale data is marked as a failed poll, whether the
  * extension or the server failed to update it.
  */
-export function pictureNow(model: FleetModel, clusterId: string): ClusterPicture | null {
-  const picture = pictureOf(model, clusterId);
-  if (picture === null || model.lastKnown(clusterId) !== 'stale') return picture;
-  const { freshness } = picture.cluster;
+export function snapshotForPrediction(model: FleetModel, clusterId: string): ClusterSnapshot | null {
+  const snapshot = clusterSnapshotOf(model, clusterId);
+  if (snapshot === null || model.lastKnown(clusterId) !== 'stale') return snapshot;
+  const { freshness } = snapshot.cluster;
   const consecutiveFailures = Math.max(1, freshness.consecutiveFailures);
-  return { ...picture, cluster: { ...picture.cluster, freshness: { ...freshness, consecutiveFailures } } };
+  return { ...snapshot, cluster: { ...snapshot.cluster, freshness: { ...freshness, consecutiveFailures } } };
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
@@ -9,7 +9,7 @@ import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { nodesToLose, survivalState } from '../states/survival.ts';
 import { DecidingRecords } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
-import { pictureOf } from './pictureOf.ts';
+import { clusterSnapshotOf } from './pictureOf.ts';
 
 /** How long changes are collected before a cluster is evaluated, so that a burst causes one evaluation. */
 const settleMs = 2_000;
@@ -21,9 +21,9 @@ const settleMs = 2_000;
 const restPerWork = 5;
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
-function predictRecovery(picture: ClusterPicture, lost: readonly string[]): RecoveryPrediction | null {
+function predictRecovery(snapshot: ClusterSnapshot, lost: readonly string[]): RecoveryPrediction | null {
   if (lost.length === 0) return null;
-  const outcomes = whatIf(picture, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
+  const outcomes = whatIf(snapshot, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
   return { lost, outcomes: new Map(outcomes.map((one) => [one.sid, one])) };
 }
 
@@ -76,15 +76,15 @@ export class SurvivalWatch implements Disposable {
   #evaluate(clusterId: string): void {
     // The snapshot includes all changes up to now.
     this.#outdated.delete(clusterId);
-    const picture = pictureOf(this.#model, clusterId);
-    if (picture === null) {
+    const snapshot = clusterSnapshotOf(this.#model, clusterId);
+    if (snapshot === null) {
       this.#steps.delete(clusterId);
       return;
     }
     this.#records.note(clusterId);
-    this.#model.setDrains(clusterId, drainsOf(picture));
-    this.#model.setRecoveryPrediction(clusterId, predictRecovery(picture, this.#model.lostNodes(clusterId)));
-    if (picture.cluster.mode === 'cluster') this.#foresee(clusterId, picture);
+    this.#model.setDrains(clusterId, drainsOf(snapshot));
+    this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, this.#model.lostNodes(clusterId)));
+    if (snapshot.cluster.mode === 'cluster') this.#foresee(clusterId, snapshot);
     else this.#finish(clusterId, () => this.#model.setSurvival(clusterId, null));
   }
 
@@ -92,22 +92,22 @@ export class SurvivalWatch implements Disposable {
    * Simulates one node per task, all on the same snapshot, so that no node is skipped if the membership changes
    * meanwhile.
    */
-  #foresee(clusterId: string, picture: ClusterPicture): void {
-    const nodes = nodesToLose(picture);
+  #foresee(clusterId: string, snapshot: ClusterSnapshot): void {
+    const nodes = nodesToLose(snapshot);
     const foreseen: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
     let predict: ReturnType<typeof foreseeLosses> | null = null;
     const step = (): void => {
       const node = nodes[foreseen.length];
       if (node === undefined) {
-        const state = survivalState(foreseen, unreportedInputs(picture));
+        const state = survivalState(foreseen, unreportedInputs(snapshot));
         const restMs = state.tone === 'ok' ? 0 : restPerWork * (this.#clock.monotonicMs() - startedMs);
         this.#rests.set(clusterId, Math.max(settleMs, restMs));
         this.#finish(clusterId, () => this.#model.setSurvival(clusterId, state));
         return;
       }
       // Preparing a large snapshot takes a task of its own.
-      if (predict === null) predict = foreseeLosses(picture);
+      if (predict === null) predict = foreseeLosses(snapshot);
       else foreseen.push(predict([node]));
       this.#next(clusterId, 0, step);
     };

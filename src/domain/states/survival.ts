@@ -1,14 +1,14 @@
 import { plainText } from '../../base/text.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
 /** Returns the nodes whose failure is simulated: those that are online, sorted by name. */
-export function nodesToLose({ nodes }: ClusterPicture): string[] {
+export function nodesToLose({ nodes }: ClusterSnapshot): string[] {
   return nodes
     .filter(({ online }) => online === true)
     .map(({ name }) => name)

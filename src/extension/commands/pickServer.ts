@@ -21,7 +21,7 @@ export async function pickServer(
   { poller, services }: WriteViews,
   placeHolder: string,
 ): Promise<PickedServer | undefined> {
-  const servers = poller.pictures.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
+  const servers = poller.snapshots.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
     const intent = services.registry.active.get(connectionId)?.intent;
     return isOffered === true && intent !== undefined ? [{ connectionId, name: connectionName, intent }] : [];
   });

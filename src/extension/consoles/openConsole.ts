@@ -37,7 +37,7 @@ export async function openConsole(
   const { services, poller } = views;
   const subject = consoleSubject(services.model, recordId);
   if (subject === null) throw new OperatorError(consoleTabMessages.targetNotFound());
-  const refusal = consoleRefusal(services.model, subject, poller.picture(subject.connectionId));
+  const refusal = consoleRefusal(services.model, subject, poller.snapshot(subject.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (refusal !== null && refusal.remedy === null)
     throw new OperatorError(

@@ -58,7 +58,7 @@ export class WriteViews implements Disposable {
     this.deletions = this.#owned.add(
       new ListView({
         viewId: 'proxbox.deletions',
-        rows: () => deletionRows(this.poller.pictures, serverNowMs),
+        rows: () => deletionRows(this.poller.snapshots, serverNowMs),
         canSelectMany: true,
         onDidChangeVisibility: watching(),
       }),
@@ -66,7 +66,7 @@ export class WriteViews implements Disposable {
     this.activity = this.#owned.add(
       new ListView({
         viewId: 'proxbox.activity',
-        rows: () => activityRows(this.poller.pictures, serverNowMs),
+        rows: () => activityRows(this.poller.snapshots, serverNowMs),
         canSelectMany: false,
         onDidChangeVisibility: watching(),
       }),
@@ -85,14 +85,14 @@ export class WriteViews implements Disposable {
   }
 
   #draw(): void {
-    const { pictures } = this.poller;
-    for (const picture of pictures) this.services.model.setRights(picture.connectionId, picture);
+    const { snapshots: pictures } = this.poller;
+    for (const snapshot of pictures) this.services.model.setRights(snapshot.connectionId, snapshot);
     this.deletions.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(pictures)) void showNotification(this.services.logger, notification);
     const value = decisionsWaiting(pictures);
     this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
-    const isOffered = pictures.some((picture) => picture.isOffered === true);
+    const isOffered = pictures.some((snapshot) => snapshot.isOffered === true);
     void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', isOffered);
   }
 }

@@ -4,7 +4,7 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
 import { alarmProblems, type Problem, type ProblemRange, problemsOf } from '../../ui/checks/problems.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
@@ -79,10 +79,10 @@ export class FindingProblems implements Disposable {
   #documentOf(clusterId: string): HaDocument | null {
     const { model } = this.#services;
     const entry = model.clusterEntry(clusterId);
-    const picture = pictureOf(model, clusterId);
-    return entry === undefined || picture === null
+    const snapshot = clusterSnapshotOf(model, clusterId);
+    return entry === undefined || snapshot === null
       ? null
-      : haDocument(picture, clusterDisplayName(model, entry));
+      : haDocument(snapshot, clusterDisplayName(model, entry));
   }
 
   #publish(clusterId: string): void {

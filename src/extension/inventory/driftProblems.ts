@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument.ts';
-import type { NetBoxPicture } from '../../ui/netbox/netboxPoller.ts';
+import type { NetBoxSnapshot } from '../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../ui/netbox/netboxRows.ts';
 import { netboxScheme } from '../documentSchemes.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
@@ -26,13 +26,13 @@ export class DriftProblems implements Disposable {
   }
 
   /** Updates the diagnostics. A connection without a current comparison keeps its previous ones. */
-  show(pictures: readonly NetBoxPicture[]): void {
+  show(snapshots: readonly NetBoxSnapshot[]): void {
     for (const connectionId of [...this.#documents.keys()])
-      if (!pictures.some((picture) => picture.connectionId === connectionId)) this.#set(connectionId, null);
-    for (const picture of pictures) {
-      const { connectionId, difference } = picture;
+      if (!snapshots.some((snapshot) => snapshot.connectionId === connectionId)) this.#set(connectionId, null);
+    for (const snapshot of snapshots) {
+      const { connectionId, difference } = snapshot;
       if (difference === null) continue;
-      const document = driftDocument(hostOf(picture), difference, (subject) =>
+      const document = driftDocument(hostOf(snapshot), difference, (subject) =>
         this.#labelOf(connectionId, subject),
       );
       if (document.text !== this.#documents.get(connectionId)?.text) this.#set(connectionId, document);

@@ -41,7 +41,7 @@ export class NetBoxViews implements Disposable {
       new ListView({
         viewId: 'proxbox.netbox',
         rows: () =>
-          netboxRows(this.poller.pictures, {
+          netboxRows(this.poller.snapshots, {
             labelOf: (connectionId, subject) => this.labelOf(connectionId, subject),
             clustersOf: (connectionId) => model.clustersOf(connectionId).map(({ record }) => record.key),
           }),
@@ -75,7 +75,7 @@ export class NetBoxViews implements Disposable {
   }
 
   #draw(): void {
-    const { pictures } = this.poller;
+    const { snapshots: pictures } = this.poller;
     noteNetBox(this.services.model, pictures);
     this.#problems.show(pictures);
     this.view.refresh();

@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import { nodeChoice } from '../placement.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
-import type { RestingPicture } from './atRest.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
+import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
@@ -12,9 +12,9 @@ const maxListedNodes = 4;
 
 /** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */
 export function brokenAffinity(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
-  { resting, moving }: RestingPicture,
+  { resting, moving }: ResourceActivity,
 ): Finding[] {
   const places = placesOf(resting);
   return analysis.inForce.flatMap((rule): Finding[] => {
@@ -28,12 +28,12 @@ export function brokenAffinity(
       if (there === undefined) byNode.set(node, [sid]);
       else there.push(sid);
     }
-    const called = ruleCalled(rule.id, picture);
+    const called = ruleCalled(rule.id, snapshot);
     if (!rule.isPositive)
       return [...byNode]
         .filter(([, sids]) => sids.length > 1)
         .map(([node, sids]) => {
-          const why = whyLeftSo(sids, picture, analysis, places);
+          const why = whyLeftSo(sids, snapshot, analysis, places);
           return {
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
@@ -47,7 +47,7 @@ export function brokenAffinity(
         });
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
-    const why = whyLeftSo(sids, picture, analysis, places);
+    const why = whyLeftSo(sids, snapshot, analysis, places);
     const where = [...byNode].map(([node, sids]) =>
       checkMessages.resourcesOnNode({ sids: saidAll(sids), node: said(node) }),
     );
@@ -77,11 +77,11 @@ export function brokenAffinity(
  */
 function whyLeftSo(
   sids: readonly string[],
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
   places: ReadonlyMap<string, string>,
 ): string | null {
-  const usable = usableNodes(picture);
+  const usable = usableNodes(snapshot);
   const reasons = sids.map((sid) => {
     const { preferred } = nodeChoice(sid, analysis.compiled, usable);
     const blocking = inTheWay(sid, preferred, analysis, places);

@@ -1,5 +1,5 @@
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { narrow } from '../prediction/judgedNodes.ts';
 import { isPlacementUnread } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
@@ -34,19 +34,19 @@ export interface ChangeOutlook {
 /** Simulates HA with the changed configuration and compares the findings before and after. */
 export function afterChange(
   input: Omit<FindingsInput, 'atRestSinceMs'>,
-  changed: ClusterPicture,
+  changed: ClusterSnapshot,
 ): ChangeOutlook {
-  const { picture, notCurrent, nowMs } = input;
+  const { snapshot, notCurrent, nowMs } = input;
   const rested = { ...input, atRestSinceMs: nowMs - restNeededMs };
   const before = findFindings(rested);
   if (notCurrent !== null || isPlacementUnread(changed))
     return {
       moves: [],
       uncertainty: predictionMessages.changeEffectUnknown(),
-      added: findFindings({ ...rested, picture: changed }).filter(isNewTo(before)),
+      added: findFindings({ ...rested, snapshot: changed }).filter(isNewTo(before)),
       mended: [],
     };
-  const now = settle(picture).round;
+  const now = settle(snapshot).round;
   const { round: then, isAtRest } = settle(changed);
   const ties = new TiedGuests(changed);
   const isLoadUncertain = loadCaveats(changed).length > 0;
@@ -58,7 +58,7 @@ export function afterChange(
     const { can, why } = ties.move(sid, to);
     return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
   });
-  const after = findFindings({ ...rested, picture: movedTo(changed, moves) });
+  const after = findFindings({ ...rested, snapshot: movedTo(changed, moves) });
   return {
     moves,
     uncertainty: isAtRest ? null : predictionMessages.changeCausesEndlessMoves(),
@@ -73,15 +73,15 @@ function isNewTo(others: readonly Finding[]): (finding: Finding) => boolean {
 }
 
 /** Returns the snapshot after all moves have completed. */
-function movedTo(picture: ClusterPicture, moves: readonly ForeseenMove[]): ClusterPicture {
+function movedTo(snapshot: ClusterSnapshot, moves: readonly ForeseenMove[]): ClusterSnapshot {
   const nodeOf = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
   const numbers = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));
   return {
-    ...picture,
-    resources: picture.resources.map((resource) => ({
+    ...snapshot,
+    resources: snapshot.resources.map((resource) => ({
       ...resource,
       node: nodeOf.get(resource.sid) ?? resource.node,
     })),
-    guests: picture.guests.map((guest) => ({ ...guest, node: numbers.get(guest.vmid) ?? guest.node })),
+    guests: snapshot.guests.map((guest) => ({ ...guest, node: numbers.get(guest.vmid) ?? guest.node })),
   };
 }

@@ -1,5 +1,5 @@
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { strayResources } from '../prediction/strayResources.ts';
 import type { FamilyFindings } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
@@ -11,7 +11,7 @@ export interface Resting {
 }
 
 /** HA resources, split into those that are running in place and those that HA is working on. */
-export interface RestingPicture {
+export interface ResourceActivity {
   readonly resting: readonly Resting[];
   readonly moving: ReadonlySet<string>;
   readonly unknowns: FamilyFindings['unknowns'];
@@ -38,7 +38,7 @@ export function isInMotion({ state, configured }: HaResource): boolean {
  * Returns a key that stays the same while the cluster is stable (same node states), or `null` while a resource is
  * moving.
  */
-export function restSignature({ nodes, resources }: ClusterPicture): string | null {
+export function restSignature({ nodes, resources }: ClusterSnapshot): string | null {
   if (resources.some(isInMotion)) return null;
   return JSON.stringify(nodes.map(({ name, online, haState }) => [name, online, haState]).sort());
 }
@@ -47,8 +47,8 @@ export function restSignature({ nodes, resources }: ClusterPicture): string | nu
  * Selects the resources whose placement can be checked. Stopped and ignored resources violate no rule. The location
  * of a resource on an offline node or in migration is unknown.
  */
-export function restingPicture(picture: ClusterPicture): RestingPicture {
-  const { nodes, resources, guests } = picture;
+export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
+  const { nodes, resources, guests } = snapshot;
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
   const guestOf = new Map(guests.map((guest) => [guest.vmid, guest]));
   const resting: Resting[] = [];
@@ -77,7 +77,7 @@ export function restingPicture(picture: ClusterPicture): RestingPicture {
     unknowns: [
       ...(unreported === 0 ? [] : [missingDataMessages.resourceStateOrNodeMissing({ count: unreported })]),
       ...(unwatched === 0 ? [] : [missingDataMessages.resourcesIgnoredWhileDisarmed()]),
-      ...strayResources(picture),
+      ...strayResources(snapshot),
       ...(nodes.some((node) => node.online === null) ? [missingDataMessages.onlineStateMissing()] : []),
     ],
   };

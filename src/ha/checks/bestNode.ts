@@ -1,6 +1,6 @@
 import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
-import type { RestingPicture } from './atRest.ts';
+import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type FamilyFindings, type Finding, type FindingsInput, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
@@ -19,11 +19,11 @@ export const restNeededMs = 60_000;
  * been stable for a while, because HA may still be about to move them.
  */
 export function notOnBestNode(
-  { picture, nowMs, atRestSinceMs }: FindingsInput,
+  { snapshot, nowMs, atRestSinceMs }: FindingsInput,
   analysis: RuleAnalysis,
-  { resting, moving }: RestingPicture,
+  { resting, moving }: ResourceActivity,
 ): FamilyFindings {
-  const { nodes, groups, cluster } = picture;
+  const { nodes, groups, cluster } = snapshot;
   const { compiled, inForce, unclear } = analysis;
   const isQuiet =
     atRestSinceMs !== null &&
@@ -56,7 +56,7 @@ export function notOnBestNode(
     if (failback !== true) return [];
     const isBlocked = inTheWay(sid, preferred, analysis, places) !== null;
     const id = ruleOf.get(sid);
-    const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, picture);
+    const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, snapshot);
     const preferredNames = saidAll(preferred, 'or');
     return [
       {
@@ -77,7 +77,7 @@ export function notOnBestNode(
         subjects: about({
           sids: [sid],
           nodes: [node, ...preferred],
-          ...(id === undefined ? {} : ruleSubject(id, picture)),
+          ...(id === undefined ? {} : ruleSubject(id, snapshot)),
         }),
       },
     ];

@@ -1,7 +1,7 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HiddenPart } from '../../contract/model/missingRight.ts';
 import { brokenAffinity } from './affinity.ts';
-import { restingPicture } from './atRest.ts';
+import { classifyResources } from './atRest.ts';
 import { notOnBestNode } from './bestNode.ts';
 import type { FamilyFindings, Finding, FindingSeverity, FindingsInput } from './finding.ts';
 import { whyHidden } from './hiddenParts.ts';
@@ -33,15 +33,15 @@ const severityOrder: Readonly<Record<FindingSeverity, number>> = {
  * combined into one finding, so an empty list means that everything was checked.
  */
 export function findFindings(input: FindingsInput): readonly Finding[] {
-  const { picture, notCurrent } = input;
+  const { snapshot, notCurrent } = input;
   if (notCurrent !== null) return [notChecked('none', [whyNotCurrent[notCurrent]()])];
-  const { sections } = picture.cluster;
+  const { sections } = snapshot.cluster;
   const reasons = new Set<string>();
   const findings: Finding[] = [];
   for (const { needs, sees = [], find } of families(input)) {
     const missing = [
       ...needs.flatMap((name) => whyNotRead(name, sections[name]) ?? []),
-      ...sees.flatMap((part) => whyHidden(picture.cluster, part) ?? []),
+      ...sees.flatMap((part) => whyHidden(snapshot.cluster, part) ?? []),
     ];
     const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
     for (const reason of reported.unknowns) reasons.add(reason);
@@ -52,40 +52,40 @@ export function findFindings(input: FindingsInput): readonly Finding[] {
 }
 
 function families(input: FindingsInput): Family[] {
-  const { picture } = input;
+  const { snapshot } = input;
   const only = (findings: readonly Finding[]): FamilyFindings => ({ findings, unknowns: [] });
   return [
     { needs: ['haStatus'], find: () => disarmedLong(input) },
     {
       needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
       find: () => {
-        const analysis = analyzeRules(picture);
-        const rest = restingPicture(picture);
+        const analysis = analyzeRules(snapshot);
+        const rest = classifyResources(snapshot);
         const best = notOnBestNode(input, analysis, rest);
         return {
           findings: [
-            ...infeasibleRules(picture, analysis),
-            ...outsideStrictNodes(picture, analysis, rest),
-            ...brokenAffinity(picture, analysis, rest),
+            ...infeasibleRules(snapshot, analysis),
+            ...outsideStrictNodes(snapshot, analysis, rest),
+            ...brokenAffinity(snapshot, analysis, rest),
             ...best.findings,
-            ...singleNodeStrict(picture, analysis),
+            ...singleNodeStrict(snapshot, analysis),
           ],
           unknowns: [...analysis.unknowns, ...rest.unknowns, ...best.unknowns],
         };
       },
     },
-    { needs: ['status', 'haRules', 'haGroups'], find: () => only(unknownNodes(picture)) },
+    { needs: ['status', 'haRules', 'haGroups'], find: () => only(unknownNodes(snapshot)) },
     {
       needs: ['resources', 'haResources', 'haStatus', 'haRules'],
       sees: ['guests'],
-      find: () => only(unknownGuests(picture)),
+      find: () => only(unknownGuests(snapshot)),
     },
-    { needs: ['haResources', 'haGroups'], find: () => only(unknownGroups(picture)) },
-    { needs: ['status'], find: () => twoVotes(picture) },
+    { needs: ['haResources', 'haGroups'], find: () => only(unknownGroups(snapshot)) },
+    { needs: ['status'], find: () => twoVotes(snapshot) },
     {
       needs: ['resources', 'haResources', 'haStatus'],
       sees: ['guests'],
-      find: () => unmanagedGuests(picture),
+      find: () => unmanagedGuests(snapshot),
     },
   ];
 }

@@ -1,5 +1,5 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 
 /** The kinds of problem that the HA configuration checks report. */
 export const findingCodes = [
@@ -55,7 +55,7 @@ export type NotCurrent = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead';
 
 /** The input of the HA checks. */
 export interface FindingsInput {
-  readonly picture: ClusterPicture;
+  readonly snapshot: ClusterSnapshot;
   /** Why the snapshot is not current, or `null` if it can be checked. */
   readonly notCurrent: NotCurrent | null;
   /** The current time on the server that sent the snapshot, in epoch milliseconds. */

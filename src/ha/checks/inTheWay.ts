@@ -1,4 +1,4 @@
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import type { Resting } from './atRest.ts';
 import type { RuleAnalysis } from './ruleBook.ts';
 
@@ -23,7 +23,7 @@ export function placesOf(resting: readonly Resting[]): Map<string, string> {
 }
 
 /** Returns the nodes that can accept a resource: online and not in maintenance. */
-export function usableNodes({ nodes }: ClusterPicture): string[] {
+export function usableNodes({ nodes }: ClusterSnapshot): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && haState !== 'maintenance')
     .map(({ name }) => name);

@@ -1,6 +1,6 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { type ClusterPicture, isRefused } from '../prediction/clusterPicture.ts';
+import { type ClusterSnapshot, isRefused } from '../prediction/clusterPicture.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
@@ -23,15 +23,15 @@ const conflictTexts = (check: RuleCheck): ConflictTexts => ({
  * Finds rules that conflict with each other or with the cluster, using the checks of Proxmox VE 9 and the errors that
  * Proxmox reports.
  */
-export function infeasibleRules(picture: ClusterPicture, { conflicts }: RuleAnalysis): Finding[] {
+export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAnalysis): Finding[] {
   const refusals = new Map(
-    picture.rules.filter(isRefused).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
+    snapshot.rules.filter(isRefused).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
   );
   const explained = new Set<string>();
   const found = conflicts.map((conflict): Finding => {
     const { check, rules, resources } = conflict;
     const ids = rules.map(({ id }) => id);
-    const subjects = ids.map((id) => ruleSubject(id, picture));
+    const subjects = ids.map((id) => ruleSubject(id, snapshot));
     for (const id of ids) explained.add(id);
     const { title, why, nextStep } = conflictTexts(check);
     const reported = ids.map((id) => refusals.get(id) ?? '').find((text) => text !== '');

@@ -1,12 +1,12 @@
 import type { HaRule } from '../../contract/model/placement.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { listOf } from '../rules/sections.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
-export function unknownNodes({ rules, groups, nodes }: ClusterPicture): Finding[] {
+export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
   const members = new Set(nodes.map(({ name }) => name));
   const missing = (named: HaRule['nodes']): string[] => [
     ...new Set(named.map(({ name }) => name).filter((name) => !members.has(name))),
@@ -43,7 +43,7 @@ export function unknownNodes({ rules, groups, nodes }: ClusterPicture): Finding[
 }
 
 /** Finds HA resources without a guest, and rules that list guests that do not exist or are not managed by HA. */
-export function unknownGuests({ rules, resources, guests }: ClusterPicture): Finding[] {
+export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Finding[] {
   const existing = new Set(
     guests.flatMap(({ kind, vmid }) => [
       ...(kind === 'lxc' ? [] : [`vm:${vmid}`]),
@@ -115,7 +115,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
 }
 
 /** Finds resources whose group does not exist. */
-export function unknownGroups({ resources, groups, cluster }: ClusterPicture): Finding[] {
+export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): Finding[] {
   if (cluster.sections.haGroups.state !== 'read') return [];
   const known = new Set(groups.map(({ name }) => name));
   return resources.flatMap(({ sid, group, configured }): Finding[] =>

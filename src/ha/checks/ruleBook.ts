@@ -1,5 +1,5 @@
 import { avoidsNodes, weighingUnknown } from '../prediction/choiceDoubts.ts';
-import { type ClusterPicture, configOf, isRefused, sectionsOf } from '../prediction/clusterPicture.ts';
+import { type ClusterSnapshot, configOf, isRefused, sectionsOf } from '../prediction/clusterPicture.ts';
 import { tiedTo, type UnclearRule, unclearRules } from '../prediction/unclearRules.ts';
 import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
@@ -22,20 +22,20 @@ export interface RuleAnalysis {
 }
 
 /** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
-export function analyzeRules(picture: ClusterPicture): RuleAnalysis {
-  const puzzles = [...unclearRules(picture), ...avoidingRules(picture)];
+export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
+  const puzzles = [...unclearRules(snapshot), ...avoidingRules(snapshot)];
   const misread = new Set(puzzles.map(({ id }) => id));
-  const sections = sectionsOf(picture);
+  const sections = sectionsOf(snapshot);
   const rules = sections.rules.filter(({ id }) => !misread.has(id));
   const groups = sections.groups.filter(({ id }) => !misread.has(ruleIdOfGroup(id)));
-  const configs = Object.fromEntries(picture.resources.map((resource) => [resource.sid, configOf(resource)]));
+  const configs = Object.fromEntries(snapshot.resources.map((resource) => [resource.sid, configOf(resource)]));
   const all: AffinityRule[] = [...readRules(rules), ...rulesOfGroups(groups, configs)];
   const unclear = tiedTo(
     puzzles.flatMap(({ sids }) => sids),
     all,
   );
-  const conflicts = findConflicts(all, picture.nodes.length);
-  const refused = new Set(picture.rules.filter(isRefused).map(({ name }) => name));
+  const conflicts = findConflicts(all, snapshot.nodes.length);
+  const refused = new Set(snapshot.rules.filter(isRefused).map(({ name }) => name));
   const leftOut = new Set(conflicts.flatMap((conflict) => conflict.rules));
   const inForce = all.filter(
     (rule) =>
@@ -49,28 +49,28 @@ export function analyzeRules(picture: ClusterPicture): RuleAnalysis {
     ),
     compiled: compileFeasible(
       inForce,
-      picture.nodes.map(({ name }) => name),
+      snapshot.nodes.map(({ name }) => name),
     ),
     unclear,
     unknowns: puzzles.flatMap(({ why }) => why),
   };
 }
 
-function avoidingRules({ rules }: ClusterPicture): UnclearRule[] {
+function avoidingRules({ rules }: ClusterSnapshot): UnclearRule[] {
   return rules
     .filter(avoidsNodes)
     .map((rule) => ({ id: rule.name, sids: rule.resources, why: [weighingUnknown(rule)] }));
 }
 
 /** Returns the rule with this ID as a finding subject, or the group if the rule represents one. */
-export function ruleSubject(id: string, { groups }: ClusterPicture): { rules: string[]; groups: string[] } {
+export function ruleSubject(id: string, { groups }: ClusterSnapshot): { rules: string[]; groups: string[] } {
   const group = groups.find(({ name }) => ruleIdOfGroup(name) === id)?.name;
   return group === undefined ? { rules: [id], groups: [] } : { rules: [], groups: [group] };
 }
 
 /** Returns a label such as "Rule gpu" or "Group db". */
-export function ruleCalled(id: string, picture: ClusterPicture): string {
-  const [group] = ruleSubject(id, picture).groups;
+export function ruleCalled(id: string, snapshot: ClusterSnapshot): string {
+  const [group] = ruleSubject(id, snapshot).groups;
   return group === undefined
     ? checkMessages.ruleLabel({ name: said(id) })
     : checkMessages.groupLabel({ name: said(group) });

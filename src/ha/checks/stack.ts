@@ -1,5 +1,5 @@
 import { isMomentKnown } from '../../contract/model/seenMoment.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type FamilyFindings, type FindingsInput, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
@@ -7,7 +7,7 @@ import { missingDataMessages } from './missingDataMessages.ts';
 const none: FamilyFindings = { findings: [], unknowns: [] };
 
 /** Reports a cluster with only two votes, which loses quorum if either node fails. */
-export function twoVotes({ cluster: { mode, quorum } }: ClusterPicture): FamilyFindings {
+export function twoVotes({ cluster: { mode, quorum } }: ClusterSnapshot): FamilyFindings {
   if (mode !== 'cluster') return none;
   const { expectedVotes, device } = quorum;
   if (device.state === 'unknown') return { ...none, unknowns: [missingDataMessages.quorumDeviceMissing()] };
@@ -30,8 +30,8 @@ export function twoVotes({ cluster: { mode, quorum } }: ClusterPicture): FamilyF
 }
 
 /** Reports HA that has been disarmed for longer than the limit. */
-export function disarmedLong({ picture, nowMs, disarmedLimitMs }: FindingsInput): FamilyFindings {
-  const { state, sinceMs, lastArmedMs } = picture.cluster.fencing;
+export function disarmedLong({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): FamilyFindings {
+  const { state, sinceMs, lastArmedMs } = snapshot.cluster.fencing;
   if (state === 'unknown') return { ...none, unknowns: [missingDataMessages.armStateMissing()] };
   if (state !== 'disarmed' && state !== 'disarming') return none;
   if (sinceMs === null) return { ...none, unknowns: [missingDataMessages.disarmTimeMissing()] };
@@ -60,8 +60,8 @@ export function disarmedLong({ picture, nowMs, disarmedLimitMs }: FindingsInput)
  * Returns when the disarm limit will be reached, on the server's clock. Returns `null` if HA is armed or the limit
  * has passed.
  */
-export function disarmedDueMs({ picture, nowMs, disarmedLimitMs }: FindingsInput): number | null {
-  const { state, sinceMs } = picture.cluster.fencing;
+export function disarmedDueMs({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): number | null {
+  const { state, sinceMs } = snapshot.cluster.fencing;
   if ((state !== 'disarmed' && state !== 'disarming') || sinceMs === null) return null;
   const dueMs = sinceMs + disarmedLimitMs;
   return dueMs > nowMs ? dueMs : null;

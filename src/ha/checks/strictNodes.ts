@@ -1,6 +1,6 @@
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import type { NodeAffinityRule } from '../rules/affinityRules.ts';
-import type { RestingPicture } from './atRest.ts';
+import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
@@ -9,18 +9,18 @@ import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
 
 /** Finds running resources on nodes that their strict rule or restricted group does not allow. */
 export function outsideStrictNodes(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
-  { resting }: RestingPicture,
+  { resting }: ResourceActivity,
 ): Finding[] {
   const places = placesOf(resting);
-  const usable = usableNodes(picture);
+  const usable = usableNodes(snapshot);
   return analysis.inForce.filter(isStrict).flatMap((rule) =>
     [...rule.resources].flatMap((sid): Finding[] => {
       const node = places.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const advice = whyStillOutside(sid, ruleCalled(rule.id, picture), allowed, usable, analysis, places);
+      const advice = whyStillOutside(sid, ruleCalled(rule.id, snapshot), allowed, usable, analysis, places);
       return [
         {
           id: `outside-strict-nodes/${rule.id}/${sid}`,
@@ -28,7 +28,7 @@ export function outsideStrictNodes(
           severity: 'warning',
           ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: said(sid), node: said(node) })),
           ...advice,
-          subjects: about({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, picture) }),
+          subjects: about({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, snapshot) }),
         },
       ];
     }),
@@ -60,8 +60,8 @@ function whyStillOutside(
 }
 
 /** Finds strict rules and restricted groups that allow only one node. */
-export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleAnalysis): Finding[] {
-  const members = new Set(picture.nodes.map(({ name }) => name));
+export function singleNodeStrict(snapshot: ClusterSnapshot, { inForce }: RuleAnalysis): Finding[] {
+  const members = new Set(snapshot.nodes.map(({ name }) => name));
   return inForce.filter(isStrict).flatMap((rule): Finding[] => {
     const [node, ...others] = [...rule.nodes.keys()].filter((name) => members.has(name));
     if (node === undefined || others.length > 0 || rule.resources.size === 0) return [];
@@ -72,11 +72,11 @@ export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleAnaly
         code: 'single-node-strict',
         severity: 'information',
         ...titled(
-          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, picture), node: said(node) }),
+          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, snapshot), node: said(node) }),
         ),
         explanation: checkMessages.singleNode({ node: said(node), sids: saidAll(sids) }),
         nextStep: checkMessages.singleNodeStep(),
-        subjects: about({ sids, nodes: [node], ...ruleSubject(rule.id, picture) }),
+        subjects: about({ sids, nodes: [node], ...ruleSubject(rule.id, snapshot) }),
       },
     ];
   });

@@ -1,4 +1,4 @@
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type FamilyFindings, titled } from './finding.ts';
@@ -6,13 +6,13 @@ import { saidAll } from './findingText.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
-export function unmanagedGuests(picture: ClusterPicture): FamilyFindings {
+export function unmanagedGuests(snapshot: ClusterSnapshot): FamilyFindings {
   const none: FamilyFindings = { findings: [], unknowns: [] };
-  const usesHa = picture.resources.some(
+  const usesHa = snapshot.resources.some(
     ({ configured, requestState }) => configured !== false && requestState !== 'ignored',
   );
   if (!usesHa) return none;
-  const running = picture.guests.filter(({ status, template }) => status === 'running' && !template);
+  const running = snapshot.guests.filter(({ status, template }) => status === 'running' && !template);
   const unreported = running.filter(({ haManaged }) => haManaged === 'unknown').length;
   const unknowns =
     unreported === 0 ? [] : [missingDataMessages.runningHaMembershipMissing({ count: unreported })];

@@ -1,7 +1,7 @@
 import type { HaRule } from '../../contract/model/placement.ts';
 import { said } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { failbackCaveats } from './reportedFailback.ts';
 import { loadCaveats } from './reportedLoad.ts';
 
@@ -9,11 +9,11 @@ import { loadCaveats } from './reportedLoad.ts';
  * Returns the reasons why HA may choose a different eligible node than the predicted one. They do not affect whether
  * an eligible node exists.
  */
-export function nodeChoiceCaveats(picture: ClusterPicture): string[] {
+export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
   return [
-    ...loadCaveats(picture),
-    ...failbackCaveats(picture),
-    ...picture.rules.filter(avoidsNodes).map(weighingUnknown),
+    ...loadCaveats(snapshot),
+    ...failbackCaveats(snapshot),
+    ...snapshot.rules.filter(avoidsNodes).map(weighingUnknown),
   ];
 }
 

@@ -6,7 +6,7 @@ import { type ServiceConfig, type ServiceRecord, type ServiceState, serviceState
 import type { Section } from '../rules/sections.ts';
 
 /** All reported data about one cluster. It is the input of every prediction. */
-export interface ClusterPicture {
+export interface ClusterSnapshot {
   readonly cluster: Cluster;
   readonly nodes: readonly ClusterNode[];
   readonly groups: readonly HaGroup[];
@@ -16,7 +16,7 @@ export interface ClusterPicture {
 }
 
 /** Converts rules and groups to configuration file sections. Rules of an unknown type are omitted. */
-export function sectionsOf({ rules, groups, nodes }: ClusterPicture): {
+export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
   readonly rules: Section[];
   readonly groups: Section[];
 } {

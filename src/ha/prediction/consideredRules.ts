@@ -4,7 +4,7 @@ import type { ConsideredRule } from '../../contract/model/placementExplanation.t
 import { checkMessages } from '../checks/checkMessages.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
-import { type ClusterPicture, isRefused } from './clusterPicture.ts';
+import { type ClusterSnapshot, isRefused } from './clusterPicture.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 
@@ -19,17 +19,17 @@ export interface ConsideredSource {
 
 /** Returns the rules and groups that list a resource or one that is kept together with it, and the effect of each. */
 export function consideredRules(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   round: ForeseenRound,
   sid: string,
 ): ConsideredSource[] {
   const { leftOut } = round.reported;
   const family = new Set([sid, ...(round.rules.together.get(sid) ?? [])]);
-  const known = new Set(picture.groups.map(({ name }) => name));
+  const known = new Set(snapshot.groups.map(({ name }) => name));
   const members = (group: string): string[] =>
     [...family].filter((member) => round.configs[member]?.group === group);
   return [
-    ...picture.rules
+    ...snapshot.rules
       // A rule that represents a group is reported as the group.
       .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
       .flatMap((rule): ConsideredSource[] => {
@@ -44,7 +44,7 @@ export function consideredRules(
           },
         ];
       }),
-    ...picture.groups.flatMap((group): ConsideredSource[] => {
+    ...snapshot.groups.flatMap((group): ConsideredSource[] => {
       const via = members(group.name);
       if (via.length === 0) return [];
       const isBad = leftOut.has(ruleIdOfGroup(group.name));

@@ -2,7 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { isInMaintenance, isUnderway, keepsBusy } from './maintenanceState.ts';
 import { drain } from './settle.ts';
 
@@ -20,23 +20,23 @@ export function isManagerRead({ sections }: Pick<Cluster, 'sections'>): boolean 
 }
 
 /** Returns the drain progress of a node in maintenance. Counts that were not reported are `null`. */
-export function drainProgress(picture: ClusterPicture, name: string): DrainProgress {
+export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainProgress {
   const nothing = { left: null, underway: null, stuck: null, moved: null };
-  const node = picture.nodes.find((candidate) => candidate.name === name);
+  const node = snapshot.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return { state: 'unknown', ...nothing };
-  const isMaintained = picture.cluster.mode === 'standalone' ? false : isInMaintenance(node);
+  const isMaintained = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
   if (isMaintained !== true) return { state: isMaintained === false ? 'inUse' : 'unknown', ...nothing };
-  const here = picture.resources.filter((resource) => resource.node === name);
-  const isReported = picture.resources.every(
+  const here = snapshot.resources.filter((resource) => resource.node === name);
+  const isReported = snapshot.resources.every(
     (resource) => resource.node !== null && (resource.node !== name || keepsBusy(resource) !== null),
   );
   const left = here.filter((resource) => keepsBusy(resource) === true);
   const counts = {
     left: isReported ? left.length : null,
     underway: left.filter(isUnderway).length,
-    stuck: node.online === true && left.length > 0 ? stuckOn(picture, name, left) : 0,
-    moved: isManagerRead(picture.cluster)
-      ? picture.resources.filter(
+    stuck: node.online === true && left.length > 0 ? stuckOn(snapshot, name, left) : 0,
+    moved: isManagerRead(snapshot.cluster)
+      ? snapshot.resources.filter(
           ({ maintenanceNode, node: at }) => maintenanceNode === name && at !== null && at !== name,
         ).length
       : null,
@@ -48,9 +48,9 @@ export function drainProgress(picture: ClusterPicture, name: string): DrainProgr
 }
 
 /** Counts the resources that have no other eligible node or are held by local disks or devices. */
-function stuckOn(picture: ClusterPicture, name: string, left: readonly HaResource[]): number {
-  const { round } = drain(picture, name);
-  const ties = new TiedGuests(picture);
+function stuckOn(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
+  const { round } = drain(snapshot, name);
+  const ties = new TiedGuests(snapshot);
   return left.filter((resource) => {
     const to = round.records[resource.sid]?.node;
     if (isUnderway(resource) || to === undefined) return false;

@@ -3,7 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { PlacementExplanation } from '../../contract/model/placementExplanation.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
@@ -22,16 +22,16 @@ import { settle } from './settle.ts';
  * Explains why an HA resource is on its node: the rules and groups that apply, the eligibility of each node, the HA
  * manager's next action, and the events that would move the resource. Missing data is reported, never guessed.
  */
-export function explainPlacement(reported: ClusterPicture, sid: string): PlacementExplanation {
-  const picture = {
+export function explainPlacement(reported: ClusterSnapshot, sid: string): PlacementExplanation {
+  const snapshot = {
     ...reported,
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
-  const { cluster } = picture;
-  const gaps = unreadInputs(picture);
-  const unknowns = [...gaps, ...nodeChoiceCaveats(picture)];
-  const resource = picture.resources.find((candidate) => candidate.sid === sid);
-  const round = new ForeseenRound(reportedServices(picture), usableNodes(picture));
+  const { cluster } = snapshot;
+  const gaps = unreadInputs(snapshot);
+  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot)];
+  const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
+  const round = new ForeseenRound(reportedServices(snapshot), usableNodes(snapshot));
   const narrowed = narrow(round, sid);
   const head = {
     cluster: cluster.key,
@@ -39,10 +39,10 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
     name: resource?.name ?? null,
     node: resource?.node ?? null,
     scheduler: cluster.master.scheduler,
-    failback: resource === undefined ? null : reportedFailback(resource, picture.groups),
+    failback: resource === undefined ? null : reportedFailback(resource, snapshot.groups),
   };
-  const sources = resource === undefined ? [] : consideredRules(picture, round, sid);
-  const isUnread = isPlacementUnread(picture);
+  const sources = resource === undefined ? [] : consideredRules(snapshot, round, sid);
+  const isUnread = isPlacementUnread(snapshot);
   const isUnclear = round.reported.unclear.has(sid);
   if (resource !== undefined && isIgnored(resource))
     return {
@@ -77,7 +77,7 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
       unknowns,
     };
   }
-  const facts: Facts = { picture, round, resource, narrowed, sources };
+  const facts: Facts = { snapshot, round, resource, narrowed, sources };
   const best = bestNode(facts);
   if (best.isUnknown)
     unknowns.push(explanationMessages.bestNodeUnknown({ nodes: narrowed.candidates.join(', ') }));
@@ -94,14 +94,14 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
       : { answer, movement, outlook }),
     best: best.node,
     rules: sources.map(({ shown }) => shown),
-    nodes: evaluateNodes(picture, round, sid, narrowed, sources),
+    nodes: evaluateNodes(snapshot, round, sid, narrowed, sources),
     isExact: unknowns.length === 0,
     unknowns,
   };
 }
 
 interface Facts {
-  readonly picture: ClusterPicture;
+  readonly snapshot: ClusterSnapshot;
   readonly round: ForeseenRound;
   readonly resource: HaResource;
   readonly narrowed: Narrowed;
@@ -112,12 +112,12 @@ interface Facts {
  * Returns the node that HA would choose for a fresh start. It is unknown if there are several candidates and load
  * data is incomplete.
  */
-function bestNode({ picture, round, resource: { sid }, narrowed }: Facts): {
+function bestNode({ snapshot, round, resource: { sid }, narrowed }: Facts): {
   readonly node: string | null;
   readonly isUnknown: boolean;
 } {
   const { candidates } = narrowed;
-  if (candidates.length > 1 && loadCaveats(picture).length > 0) return { node: null, isUnknown: true };
+  if (candidates.length > 1 && loadCaveats(snapshot).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
   // The resource must not count toward the load of its current node.
@@ -130,7 +130,7 @@ function bestNode({ picture, round, resource: { sid }, narrowed }: Facts): {
 type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
 
 function movementOf(facts: Facts): Movement {
-  const { picture, resource } = facts;
+  const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
   const at = { sid, node: node ?? '' };
   const rests = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
@@ -166,16 +166,16 @@ function movementOf(facts: Facts): Movement {
       ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
       : rests(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = whyHere(facts);
-  const standstill = whyNothingMoves(picture);
+  const standstill = whyNothingMoves(snapshot);
   if (standstill !== null)
     return { answer: reason, movement: standstill.movement, outlook: [standstill.text] };
-  const { round: settled } = settle(picture);
+  const { round: settled } = settle(snapshot);
   const target = settled.records[sid]?.node ?? null;
   const outlook = target === node ? whatWouldMoveIt(facts) : [];
   if ((target !== node || outlook.length > 0) && hangsOnFailback(facts))
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
-    const { can, why } = new TiedGuests(picture).move(sid, target);
+    const { can, why } = new TiedGuests(snapshot).move(sid, target);
     if (can === false) return rests(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
     const nodes = byLoad(facts, settled);
     return {
@@ -206,26 +206,26 @@ function whileStopped({ requestState }: HaResource): string {
 }
 
 /** Returns whether a move depends only on a failback setting that was not reported. */
-function hangsOnFailback({ picture, round, resource, narrowed }: Facts): boolean {
+function hangsOnFailback({ snapshot, round, resource, narrowed }: Facts): boolean {
   const here = resource.node ?? '';
   return (
-    reportedFailback(resource, picture.groups) === null &&
+    reportedFailback(resource, snapshot.groups) === null &&
     round.usable.includes(here) &&
     narrowed.choice.allowed.includes(here)
   );
 }
 
 /** Lists the candidate nodes if incomplete load data makes HA's choice unpredictable. Returns `null` otherwise. */
-function byLoad({ picture, resource }: Facts, round: ForeseenRound): string | null {
-  if (loadCaveats(picture).length === 0) return null;
+function byLoad({ snapshot, resource }: Facts, round: ForeseenRound): string | null {
+  if (loadCaveats(snapshot).length === 0) return null;
   const candidates = narrow(round, resource.sid)?.candidates ?? [];
   return candidates.length > 1 ? candidates.join(', ') : null;
 }
 
-function recovering({ picture, round, resource: { sid, node }, narrowed }: Facts): Movement {
+function recovering({ snapshot, round, resource: { sid, node }, narrowed }: Facts): Movement {
   return narrowed.candidates.length === 0
     ? {
-        answer: explanationMessages.noEligibleNode({ sid, reason: whyStuck(picture, sid, round) }),
+        answer: explanationMessages.noEligibleNode({ sid, reason: whyStuck(snapshot, sid, round) }),
         movement: 'later',
         outlook: [explanationMessages.retryOutlook()],
       }
@@ -236,7 +236,7 @@ function recovering({ picture, round, resource: { sid, node }, narrowed }: Facts
       };
 }
 
-function whyNothingMoves({ cluster }: ClusterPicture): {
+function whyNothingMoves({ cluster }: ClusterSnapshot): {
   readonly movement: 'stays' | 'unknown';
   readonly text: string;
 } | null {
@@ -253,18 +253,18 @@ function whyNothingMoves({ cluster }: ClusterPicture): {
 }
 
 /** Returns the main explanation: the rule or circumstance that keeps the resource on its node. */
-function whyHere({ picture, round, resource, narrowed, sources }: Facts): string {
+function whyHere({ snapshot, round, resource, narrowed, sources }: Facts): string {
   const { sid } = resource;
   const here = resource.node ?? '';
   const { choice, affinity, candidates } = narrowed;
-  const node = picture.nodes.find(({ name }) => name === here);
+  const node = snapshot.nodes.find(({ name }) => name === here);
   const source = nodeSource(sources);
   const rule = source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
   const at = { sid, node: here };
   if (node === undefined || !round.usable.includes(here)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
-        ? explanationMessages.inMaintenanceStuck({ ...at, reason: whyStuck(picture, sid, round) })
+        ? explanationMessages.inMaintenanceStuck({ ...at, reason: whyStuck(snapshot, sid, round) })
         : explanationMessages.inMaintenance(at);
     return explanationMessages.nodeUnavailable(at);
   }
@@ -282,22 +282,22 @@ function whyHere({ picture, round, resource, narrowed, sources }: Facts): string
     return explanationMessages.keptApart(at);
   }
   if (candidates.length === 0)
-    return explanationMessages.violatesRulesStuck({ ...at, reason: whyStuck(picture, sid, round) });
+    return explanationMessages.violatesRulesStuck({ ...at, reason: whyStuck(snapshot, sid, round) });
   if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...at, rule });
   if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(at);
-  return reportedFailback(resource, picture.groups) === false
+  return reportedFailback(resource, snapshot.groups) === false
     ? explanationMessages.failbackDisabled({ ...at, candidates: listed(candidates) })
     : explanationMessages.betterNodeExists({ ...at, candidates: listed(candidates) });
 }
 
 /** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
 function whatWouldMoveIt(facts: Facts): string[] {
-  const { picture, round, resource, narrowed } = facts;
+  const { snapshot, round, resource, narrowed } = facts;
   const { sid, node: here } = resource;
   const outlook: string[] = [];
-  for (const node of [...picture.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
+  for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
     if (round.usable.includes(node.name) || node.name === here) continue;
-    const { round: then } = settle(withNode(picture, node.name));
+    const { round: then } = settle(withNode(snapshot, node.name));
     if (then.records[sid]?.node !== node.name || byLoad(facts, then) !== null) continue;
     outlook.push(
       isInMaintenance(node) === true
@@ -307,7 +307,7 @@ function whatWouldMoveIt(facts: Facts): string[] {
   }
   if (
     here !== null &&
-    reportedFailback(resource, picture.groups) === false &&
+    reportedFailback(resource, snapshot.groups) === false &&
     !narrowed.candidates.includes(here)
   )
     outlook.push(explanationMessages.movesOnlyManually());
@@ -315,10 +315,10 @@ function whatWouldMoveIt(facts: Facts): string[] {
 }
 
 /** Returns the snapshot with the given node back in service. */
-function withNode(picture: ClusterPicture, name: string): ClusterPicture {
+function withNode(snapshot: ClusterSnapshot, name: string): ClusterSnapshot {
   return {
-    ...picture,
-    nodes: picture.nodes.map((node) =>
+    ...snapshot,
+    nodes: snapshot.nodes.map((node) =>
       node.name === name ? { ...node, online: true, haState: 'online' } : node,
     ),
   };

@@ -2,11 +2,11 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords
 import { type PlacementInput, type PlacementPreference, selectNode } from '../placement.ts';
 import type { CompiledRules } from '../rules/compileRules.ts';
 import { chooseScheduler, UsageModel } from '../usage/usageModel.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import type { ReportedServices } from './reportedServices.ts';
 
 /** Returns the nodes that HA can place resources on. An online node whose HA state was not reported is included. */
-export function usableNodes({ nodes }: Pick<ClusterPicture, 'nodes'>): string[] {
+export function usableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && (haState === 'online' || haState === null))
     .map(({ name }) => name)

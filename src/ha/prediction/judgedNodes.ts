@@ -9,7 +9,7 @@ import {
   type NodeChoice,
   nodeChoice,
 } from '../placement.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import type { ConsideredSource } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
@@ -33,7 +33,7 @@ export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
 
 /** Evaluates every node of the cluster as a location for one service, with a reason for each verdict. */
 export function evaluateNodes(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   round: ForeseenRound,
   sid: string,
   narrowed: Narrowed,
@@ -41,7 +41,7 @@ export function evaluateNodes(
 ): EvaluatedNode[] {
   const current = round.records[sid]?.node ?? null;
   const counts = round.counts();
-  const ordered = [...picture.nodes].sort((a, b) => compareNatural(a.name, b.name));
+  const ordered = [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name));
   return ordered.map((node): EvaluatedNode => {
     const head = {
       node: node.name,

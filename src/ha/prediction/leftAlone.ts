@@ -1,4 +1,4 @@
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
@@ -12,7 +12,7 @@ const reasons: ReadonlyMap<string | null, string> = new Map([
 export function leftAlone({
   resources,
   guests,
-}: Pick<ClusterPicture, 'resources' | 'guests'>): ReadonlyMap<string, string> {
+}: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {
   const found = new Map(
     resources.flatMap(({ sid, crmState }) => {
       const why = reasons.get(crmState);

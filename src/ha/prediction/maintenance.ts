@@ -7,7 +7,7 @@ import { byCodeUnit } from '../haRecords.ts';
 import { quorumMargin } from '../quorumMargin.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { drainProgress } from './drainProgress.ts';
 import { sidOf } from './guestIds.ts';
 import { targetsAfter } from './loadAfter.ts';
@@ -26,41 +26,41 @@ import { startUnknowns } from './startThere.ts';
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
  * cannot, which guests stop, and how many votes remain. Missing data is reported, never guessed.
  */
-export function maintenanceReadiness(reported: ClusterPicture, node: string): MaintenanceReadiness {
-  const picture = {
+export function maintenanceReadiness(reported: ClusterSnapshot, node: string): MaintenanceReadiness {
+  const snapshot = {
     ...reported,
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
   const gaps = [
-    ...nodeCaveats(picture, node),
-    ...unreadInputs(picture),
-    ...guestCaveats(picture.guests.filter((guest) => guest.node === node)),
+    ...nodeCaveats(snapshot, node),
+    ...unreadInputs(snapshot),
+    ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
-  const ties = new TiedGuests(picture);
-  const { outcomes, isAtRest, leftOut } = outcomesOf(picture, node, ties);
+  const ties = new TiedGuests(snapshot);
+  const { outcomes, isAtRest, leftOut } = outcomesOf(snapshot, node, ties);
   if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
-  const quorum = quorumAfter(picture, new Set([node]));
+  const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...nodeChoiceCaveats(picture), ...startUnknowns(outcomes, ties)];
+  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startUnknowns(outcomes, ties)];
   const affected = outcomes.filter(({ fate }) => fate !== 'stays');
   const facts = {
-    cluster: picture.cluster.key,
+    cluster: snapshot.cluster.key,
     node,
     isExact: unknowns.length === 0,
     unknowns,
-    drain: drainProgress(picture, node),
-    quorum: { ...quorum, marginAfter: marginWithout(picture, node, quorum) },
+    drain: drainProgress(snapshot, node),
+    quorum: { ...quorum, marginAfter: marginWithout(snapshot, node, quorum) },
     resources: affected,
-    staying: stayingGuests(picture, node, outcomes),
-    targets: targetsAfter(picture.nodes, ties.guestOf, new Set([node]), outcomes),
+    staying: stayingGuests(snapshot, node, outcomes),
+    targets: targetsAfter(snapshot.nodes, ties.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
       ? []
-      : brokenRules(picture, outcomes, leftOut),
+      : brokenRules(snapshot, outcomes, leftOut),
   };
-  return { ...facts, ...readinessAnswer(facts, picture, gaps.length === 0) };
+  return { ...facts, ...readinessAnswer(facts, snapshot, gaps.length === 0) };
 }
 
-function nodeCaveats({ nodes, cluster }: ClusterPicture, name: string): string[] {
+function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {
   const node = nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return [missingDataMessages.nodeNotFound({ node: name })];
   if (cluster.mode !== 'cluster' && cluster.mode !== 'standalone')
@@ -70,7 +70,7 @@ function nodeCaveats({ nodes, cluster }: ClusterPicture, name: string): string[]
 
 /** Returns the outcome for every HA resource, ordered by ID. */
 function outcomesOf(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   node: string,
   ties: TiedGuests,
 ): {
@@ -78,15 +78,15 @@ function outcomesOf(
   readonly isAtRest: boolean;
   readonly leftOut: ReadonlySet<string>;
 } {
-  const ordered = [...picture.resources].sort((a, b) => byCodeUnit(a.sid, b.sid));
-  const blocker = drainBlocker(picture, node);
+  const ordered = [...snapshot.resources].sort((a, b) => byCodeUnit(a.sid, b.sid));
+  const blocker = drainBlocker(snapshot, node);
   if (blocker !== null)
     return {
       outcomes: ordered.map((resource) => held(resource, node, blocker)),
       isAtRest: true,
       leftOut: new Set(),
     };
-  const { round, isAtRest } = drain(picture, node);
+  const { round, isAtRest } = drain(snapshot, node);
   const { unclear, leftOut } = round.reported;
   return {
     isAtRest,
@@ -110,7 +110,7 @@ function outcomesOf(
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isHere && round.records[sid]?.state === 'started' && isWantedStarted(resource)
-          ? { ...head, fate: 'stuck', why: whyStuck(picture, sid, round) }
+          ? { ...head, fate: 'stuck', why: whyStuck(snapshot, sid, round) }
           : { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
       if (!isHere && round.reported.failbackUnreported.has(sid))
         return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
@@ -123,10 +123,10 @@ function outcomesOf(
 
 /** Returns why HA cannot drain the node now, or `null` if it can. */
 function drainBlocker(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   name: string,
 ): { readonly fate: 'waits' | 'unknown'; readonly why: string } | null {
-  const { cluster, nodes } = picture;
+  const { cluster, nodes } = snapshot;
   const { quorum, fencing } = cluster;
   if (quorum.state === 'notQuorate') return { fate: 'waits', why: readinessMessages.noQuorumToMove() };
   if (quorum.state !== 'quorate') return { fate: 'unknown', why: readinessMessages.quorumStateUnknown() };
@@ -140,7 +140,7 @@ function drainBlocker(
   if (node.online === null)
     return { fate: 'unknown', why: readinessMessages.onlineStateMissing({ node: name }) };
   if (!node.online) return { fate: 'waits', why: readinessMessages.nodeOffline({ node: name }) };
-  if (isPlacementUnread(picture)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
+  if (isPlacementUnread(snapshot)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
   return null;
 }
 
@@ -188,7 +188,7 @@ function whyLeftAlone(resource: HaResource): string {
 
 /** Returns the running guests on the node that HA will not move. */
 function stayingGuests(
-  { guests, nodes }: ClusterPicture,
+  { guests, nodes }: ClusterSnapshot,
   node: string,
   outcomes: readonly ResourceOutcome[],
 ): StayingGuest[] {
@@ -217,7 +217,7 @@ function runs({ status, template }: Guest): boolean {
  * reported.
  */
 function marginWithout(
-  { nodes, cluster: { quorum } }: ClusterPicture,
+  { nodes, cluster: { quorum } }: ClusterSnapshot,
   node: string,
   { votesAfter, neededVotes }: WhatIf['quorum'],
 ): number | null {

@@ -1,6 +1,6 @@
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
 import { isUnderway } from './maintenanceState.ts';
@@ -17,7 +17,7 @@ type Facts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
  */
 export function readinessAnswer(
   facts: Facts,
-  { cluster, guests, resources: haResources }: ClusterPicture,
+  { cluster, guests, resources: haResources }: ClusterSnapshot,
   isWhole: boolean,
 ): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
   const { node, quorum, resources, staying, targets, drain } = facts;

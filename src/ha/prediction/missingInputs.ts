@@ -6,14 +6,14 @@ import { said } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { whyNotRead } from '../checks/notChecked.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
-import { type ClusterPicture, isIgnored, recordOf } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored, recordOf } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { strayResources } from './strayResources.ts';
 import { unclearRules } from './unclearRules.ts';
 
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
-export function missingInputs(picture: ClusterPicture): string[] {
-  return [...unreadInputs(picture), ...guestCaveats(picture.guests), ...nodeChoiceCaveats(picture)];
+export function missingInputs(snapshot: ClusterSnapshot): string[] {
+  return [...unreadInputs(snapshot), ...guestCaveats(snapshot.guests), ...nodeChoiceCaveats(snapshot)];
 }
 
 /** Returns a caveat if it is unknown whether some guests are managed by HA. */
@@ -24,14 +24,14 @@ export function guestCaveats(guests: readonly Pick<Guest, 'haManaged'>[]): strin
 }
 
 /** Lists the missing, stale or inconsistent inputs that could invalidate a whole prediction. */
-export function unreadInputs(picture: ClusterPicture): string[] {
-  const isOld = picture.cluster.freshness.consecutiveFailures > 0;
-  return [...unreportedInputs(picture), ...(isOld ? [missingDataMessages.stale()] : [])];
+export function unreadInputs(snapshot: ClusterSnapshot): string[] {
+  const isOld = snapshot.cluster.freshness.consecutiveFailures > 0;
+  return [...unreportedInputs(snapshot), ...(isOld ? [missingDataMessages.stale()] : [])];
 }
 
 /** Lists the missing or inconsistent inputs, regardless of the snapshot's age. */
-export function unreportedInputs(picture: ClusterPicture): string[] {
-  const { cluster, nodes, resources } = picture;
+export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
+  const { cluster, nodes, resources } = snapshot;
   const unknowns: string[] = [];
   const add = (isMissing: boolean, text: string): void => {
     if (isMissing) unknowns.push(text);
@@ -71,19 +71,19 @@ export function unreportedInputs(picture: ClusterPicture): string[] {
     resources.length > 0 && odd.length > 0,
     missingDataMessages.nodeHaStateUnrecognized({ nodes: odd.map(({ name }) => said(name)).join(', ') }),
   );
-  unknowns.push(...strayResources(picture));
+  unknowns.push(...strayResources(snapshot));
   add(
-    picture.rules.some(({ disabled, conflictsTold }) => !disabled && conflictsTold === false),
+    snapshot.rules.some(({ disabled, conflictsTold }) => !disabled && conflictsTold === false),
     missingDataMessages.ruleConflictsMissing(),
   );
-  return [...unknowns, ...ruleCaveats(picture)];
+  return [...unknowns, ...ruleCaveats(snapshot)];
 }
 
 /** The node states of the HA manager (`node_status`). */
 const nodeStates: ReadonlySet<string> = new Set(['online', 'maintenance', 'unknown', 'fence', 'gone']);
 
 /** Reports guests that are listed in rules but exist neither in HA nor in the cluster. */
-function missingGuests({ rules, resources, guests, cluster }: ClusterPicture): string[] {
+function missingGuests({ rules, resources, guests, cluster }: ClusterSnapshot): string[] {
   const { state, droppedRows } = cluster.sections.resources;
   const isNamed = rules.some(({ disabled }) => !disabled);
   if (!isNamed || state !== 'read' || droppedRows > 0) return [];
@@ -98,8 +98,8 @@ function missingGuests({ rules, resources, guests, cluster }: ClusterPicture): s
 }
 
 /** Reports invalid references in rules and groups, and rules that are not understood. */
-function ruleCaveats(picture: ClusterPicture): string[] {
-  const { nodes, rules, groups, cluster } = picture;
+function ruleCaveats(snapshot: ClusterSnapshot): string[] {
+  const { nodes, rules, groups, cluster } = snapshot;
   const known = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
   const areNodesReported = cluster.sections.status.state === 'read' && known.size > 0;
@@ -115,8 +115,8 @@ function ruleCaveats(picture: ClusterPicture): string[] {
   return [
     ...rules.filter(({ disabled }) => !disabled).flatMap((rule) => strangers(checkMessages.ruleLabel, rule)),
     ...groups.flatMap((group) => strangers(checkMessages.groupLabel, group)),
-    ...missingGuests(picture),
-    ...unclearRules(picture).flatMap(({ why }) => why),
+    ...missingGuests(snapshot),
+    ...unclearRules(snapshot).flatMap(({ why }) => why),
   ];
 }
 
@@ -129,7 +129,7 @@ export function isWishReported({ requestState }: Pick<HaResource, 'requestState'
 }
 
 /** Returns whether rules or groups have never been loaded, in which case no placement can be predicted. */
-export function isPlacementUnread({ cluster: { sections } }: ClusterPicture): boolean {
+export function isPlacementUnread({ cluster: { sections } }: ClusterSnapshot): boolean {
   return [sections.haRules, sections.haGroups].some(
     (section) => isUnread(section) && section.readAtMs === null,
   );

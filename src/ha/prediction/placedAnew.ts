@@ -1,7 +1,7 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
-import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { isToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -27,31 +27,31 @@ export interface PlacedAnew {
  * @param lost names of the nodes that fail.
  */
 export function placeAll(
-  reported: ClusterPicture,
+  reported: ClusterSnapshot,
   services: ReportedServices,
   lost: ReadonlySet<string>,
 ): PlacedAnew {
-  const picture: ClusterPicture = {
+  const snapshot: ClusterSnapshot = {
     ...reported,
     nodes: reported.nodes.map((node) => (lost.has(node.name) ? { ...node, online: false } : node)),
   };
-  const round = new ForeseenRound(services, usableNodes(picture));
-  const restsFirst = playRounds(round, picture);
+  const round = new ForeseenRound(services, usableNodes(snapshot));
+  const restsFirst = playRounds(round, snapshot);
   const hasMoved = round.restless.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
-  const waiting = recovered(picture, round);
+  const waiting = recovered(snapshot, round);
   const fenced = waiting.filter(({ record }) => record.state !== 'recovery');
   for (const { sid, record } of waiting) round.set(sid, { ...record, state: 'recovery' });
-  const restsThen = playRounds(round, picture);
+  const restsThen = playRounds(round, snapshot);
   const placed = new Set(waiting.map(({ sid }) => sid));
   const restless = new Set(round.restless);
-  const isMasterLost = lost.has(picture.cluster.master.node ?? '');
+  const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
   const caveatIf = (isSo: boolean, text: string): string[] => (isSo ? [text] : []);
   return {
     round,
-    outcomes: picture.resources
+    outcomes: snapshot.resources
       .filter(({ sid }) => restless.has(sid) || services.records[sid] === undefined)
       .sort((a, b) => byCodeUnit(a.sid, b.sid))
-      .map((resource) => outcomeOf(resource, { picture, round, lost, isPlacedAnew: placed.has(resource.sid) })),
+      .map((resource) => outcomeOf(resource, { snapshot, round, lost, isPlacedAnew: placed.has(resource.sid) })),
     caveats: [
       ...caveatIf(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
       ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
@@ -66,7 +66,7 @@ export function placeAll(
 
 /** Returns the services on offline nodes that the manager will recover. */
 function recovered(
-  { nodes }: ClusterPicture,
+  { nodes }: ClusterSnapshot,
   round: ForeseenRound,
 ): { readonly sid: string; readonly record: ServiceRecord }[] {
   const dead = new Map(
@@ -88,13 +88,13 @@ function recovered(
 }
 
 interface After {
-  readonly picture: ClusterPicture;
+  readonly snapshot: ClusterSnapshot;
   readonly round: ForeseenRound;
   readonly lost: ReadonlySet<string>;
   readonly isPlacedAnew: boolean;
 }
 
-function outcomeOf(resource: HaResource, { picture, round, lost, isPlacedAnew }: After): ResourceOutcome {
+function outcomeOf(resource: HaResource, { snapshot, round, lost, isPlacedAnew }: After): ResourceOutcome {
   const { sid, name, node } = resource;
   const head = { sid, name, from: node, to: null };
   const record = round.records[sid];
@@ -107,7 +107,7 @@ function outcomeOf(resource: HaResource, { picture, round, lost, isPlacedAnew }:
     if (!isLost) return { ...head, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
     if (isToRun(resource) === false)
       return { ...head, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
-    return { ...head, fate: 'stuck', why: whyStuck(picture, sid, round) };
+    return { ...head, fate: 'stuck', why: whyStuck(snapshot, sid, round) };
   }
   if (isPlacedAnew) {
     const isStarted = round.configs[sid]?.state === 'started';
@@ -119,7 +119,7 @@ function outcomeOf(resource: HaResource, { picture, round, lost, isPlacedAnew }:
   if (isLost)
     return { ...head, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
   if (record.node === node) return { ...head, fate: 'stays', why: null };
-  const isLeaving = picture.nodes.some(({ name: at, haState }) => at === node && haState === 'maintenance');
+  const isLeaving = snapshot.nodes.some(({ name: at, haState }) => at === node && haState === 'maintenance');
   if (!isLeaving && round.reported.failbackUnreported.has(sid))
     return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
   const why = isLeaving ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();

@@ -1,16 +1,16 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 
 /**
  * Calculates the votes that remain after nodes fail. The required votes do not change, because corosync does not
  * lower them when nodes leave. The result is unknown if a vote count was not reported or a node is not in the
  * cluster.
  */
-export function quorumAfter(picture: ClusterPicture, offline: ReadonlySet<string>): WhatIf['quorum'] {
-  const { quorum, mode } = picture.cluster;
+export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<string>): WhatIf['quorum'] {
+  const { quorum, mode } = snapshot.cluster;
   const { votes, neededVotes } = quorum;
   const unknown = { votesBefore: votes, votesAfter: null, neededVotes, holds: null };
-  if ([...offline].some((name) => picture.nodes.every((node) => node.name !== name))) return unknown;
+  if ([...offline].some((name) => snapshot.nodes.every((node) => node.name !== name))) return unknown;
   // A standalone node is its own majority.
   if (mode === 'standalone') {
     const votesAfter = offline.size === 0 ? 1 : 0;
@@ -21,7 +21,7 @@ export function quorumAfter(picture: ClusterPicture, offline: ReadonlySet<string
     return { votesBefore: votes, votesAfter: null, neededVotes, holds: false };
   if (quorum.state !== 'quorate' || votes === null || neededVotes === null) return unknown;
   let lost = 0;
-  for (const node of picture.nodes) {
+  for (const node of snapshot.nodes) {
     if (!offline.has(node.name)) continue;
     if (node.online === null || (node.online && node.votes === null)) return unknown;
     if (node.online) lost += node.votes ?? 0;
@@ -35,7 +35,7 @@ export function quorumAfter(picture: ClusterPicture, offline: ReadonlySet<string
  * working. That requires the responding node to have quorum and to list every node without quorum as offline.
  * Responses that share one address could come from either partition.
  */
-export function isQuorateSide({ cluster: { quorum }, nodes }: ClusterPicture): boolean {
+export function isQuorateSide({ cluster: { quorum }, nodes }: ClusterSnapshot): boolean {
   const { state, views, answeringNode } = quorum;
   const isOut = (name: string | null): boolean =>
     nodes.some((node) => node.name === name && node.online === false);

@@ -1,6 +1,6 @@
 import type { HaGroup, HaResource } from '../../contract/model/placement.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 
 /**
  * Returns whether a resource fails back to a preferred node, or `null` if that was not reported. For a group member,
@@ -20,7 +20,7 @@ export function failbackCaveats({
   resources,
   groups,
   rules,
-}: Pick<ClusterPicture, 'resources' | 'groups' | 'rules'>): string[] {
+}: Pick<ClusterSnapshot, 'resources' | 'groups' | 'rules'>): string[] {
   const named = new Set(rules.flatMap((rule) => (rule.disabled === true ? [] : rule.resources)));
   const unreported = resources.filter(
     (resource) =>

@@ -2,14 +2,14 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadFigures } from '../haEnvironment.ts';
 import { byCodeUnit } from '../haRecords.ts';
-import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { guestsBySid } from './guestIds.ts';
 
 /**
  * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
-export function loadFigures({ nodes, guests }: ClusterPicture): LoadFigures {
+export function loadFigures({ nodes, guests }: ClusterSnapshot): LoadFigures {
   const guestOf = (sid: string): Guest | undefined => guestsBySid(guests).get(sid);
   return {
     capacityOf: (name) => {
@@ -34,22 +34,22 @@ export function loadFigures({ nodes, guests }: ClusterPicture): LoadFigures {
 }
 
 /** Returns the reasons why the predicted load comparison may differ from HA's. It is exact if there are none. */
-export function loadCaveats(picture: ClusterPicture): string[] {
-  const { scheduler } = picture.cluster.master;
-  if (picture.resources.length === 0) return [];
+export function loadCaveats(snapshot: ClusterSnapshot): string[] {
+  const { scheduler } = snapshot.cluster.master;
+  if (snapshot.resources.length === 0) return [];
   switch (scheduler) {
     case 'basic':
       return [];
     case 'unknown':
       return [missingDataMessages.schedulerMissing()];
     case 'static':
-      return [...nodeCaveats(picture), ...guestCaveats(picture)];
+      return [...nodeCaveats(snapshot), ...guestCaveats(snapshot)];
     case 'dynamic':
-      return [missingDataMessages.dynamicLoadApproximated(), ...nodeCaveats(picture), ...guestCaveats(picture)];
+      return [missingDataMessages.dynamicLoadApproximated(), ...nodeCaveats(snapshot), ...guestCaveats(snapshot)];
   }
 }
 
-function nodeCaveats({ nodes, cluster }: ClusterPicture): string[] {
+function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
   const silent = nodes
     .filter(
       ({ online, maxCpu, maxMemoryBytes }) => online === true && (maxCpu === null || maxMemoryBytes === null),
@@ -64,7 +64,7 @@ function nodeCaveats({ nodes, cluster }: ClusterPicture): string[] {
   return [format({ nodes: silent.join(', ') })];
 }
 
-function guestCaveats({ nodes, guests, resources }: ClusterPicture): string[] {
+function guestCaveats({ nodes, guests, resources }: ClusterSnapshot): string[] {
   const known = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
   const areCoresAlike = new Set(cores.values()).size <= 1;

@@ -3,7 +3,7 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords
 import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findBadRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
-import { type ClusterPicture, configOf, isRefused, recordOf, sectionsOf } from './clusterPicture.ts';
+import { type ClusterSnapshot, configOf, isRefused, recordOf, sectionsOf } from './clusterPicture.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadFigures } from './reportedLoad.ts';
 import { tiedTo, unclearRules } from './unclearRules.ts';
@@ -25,21 +25,21 @@ export interface ReportedServices {
   readonly failbackUnreported: ReadonlySet<string>;
   /** Services whose `max_relocate` setting was not reported. */
   readonly relocationsUnreported: ReadonlySet<string>;
-  readonly scheduler: ClusterPicture['cluster']['master']['scheduler'];
+  readonly scheduler: ClusterSnapshot['cluster']['master']['scheduler'];
   readonly figures: LoadFigures;
 }
 
 /** Converts a snapshot to the HA engine's records and compiles its rules. */
-export function reportedServices(picture: ClusterPicture): ReportedServices {
-  const { scheduler } = picture.cluster.master;
-  const figures = loadFigures(picture);
+export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
+  const { scheduler } = snapshot.cluster.master;
+  const figures = loadFigures(snapshot);
   const records: Record<string, ServiceRecord> = {};
   const configs: Record<string, ServiceConfig> = {};
   const failbackUnreported = new Set<string>();
   const relocationsUnreported = new Set<string>();
-  for (const resource of picture.resources) {
+  for (const resource of snapshot.resources) {
     const { sid } = resource;
-    const failback = reportedFailback(resource, picture.groups);
+    const failback = reportedFailback(resource, snapshot.groups);
     if (failback === null) failbackUnreported.add(sid);
     if (resource.maxRelocate === null) relocationsUnreported.add(sid);
     configs[sid] = { ...configOf(resource), failback: failback ?? true };
@@ -49,14 +49,14 @@ export function reportedServices(picture: ClusterPicture): ReportedServices {
       scheduler !== 'basic' && record.state === 'started' && figures.isRunning(sid, record.node ?? '');
     records[sid] = isRunning ? { ...record, running: 1 } : record;
   }
-  const sections = sectionsOf(picture);
-  const refused = new Set(picture.rules.filter(isRefused).map(({ name }) => name));
+  const sections = sectionsOf(snapshot);
+  const refused = new Set(snapshot.rules.filter(isRefused).map(({ name }) => name));
   const all = [...readRules(sections.rules), ...rulesOfGroups(sections.groups, configs)];
   const counted = all.filter(({ id }) => !refused.has(id));
-  const bad = findBadRules(counted, picture.nodes.length);
+  const bad = findBadRules(counted, snapshot.nodes.length);
   const rules = compileFeasible(
     counted.filter((rule) => !bad.has(rule)),
-    picture.nodes.map(({ name }) => name),
+    snapshot.nodes.map(({ name }) => name),
   );
   return {
     sids: Object.keys(records).sort(byCodeUnit),
@@ -65,7 +65,7 @@ export function reportedServices(picture: ClusterPicture): ReportedServices {
     rules,
     leftOut: new Set([...refused, ...[...bad].map(({ id }) => id)]),
     unclear: tiedTo(
-      unclearRules(picture).flatMap(({ sids }) => sids),
+      unclearRules(snapshot).flatMap(({ sids }) => sids),
       all,
     ),
     bound: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),

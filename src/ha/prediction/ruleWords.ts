@@ -1,17 +1,17 @@
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
-import { type ClusterPicture, wantedNodes } from './clusterPicture.ts';
+import { type ClusterSnapshot, wantedNodes } from './clusterPicture.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** Explains why a resource has no eligible node, naming the responsible rule or group. */
-export function whyStuck(picture: ClusterPicture, sid: string, { usable, reported }: ForeseenRound): string {
+export function whyStuck(snapshot: ClusterSnapshot, sid: string, { usable, reported }: ForeseenRound): string {
   if (usable.length === 0) return predictionMessages.noAvailableNode();
   const isLeft = (nodes: readonly { readonly name: string }[]): boolean =>
     nodes.some(({ name }) => usable.includes(name));
   const names = (nodes: readonly { readonly name: string }[]): string =>
     nodes.map(({ name }) => name).join(', ');
-  const inForce = picture.rules.filter(
+  const inForce = snapshot.rules.filter(
     ({ name, disabled }) => disabled === false && !reported.leftOut.has(name),
   );
   const rule = inForce.find(
@@ -19,14 +19,14 @@ export function whyStuck(picture: ClusterPicture, sid: string, { usable, reporte
       candidate.kind === 'nodeAffinity' &&
       candidate.strict === true &&
       candidate.resources.includes(sid) &&
-      !isLeft(wantedNodes(candidate, picture.nodes)),
+      !isLeft(wantedNodes(candidate, snapshot.nodes)),
   );
   if (rule !== undefined)
     return rule.affinity === 'negative'
       ? predictionMessages.ruleForbids({ rule: rule.name, nodes: names(rule.nodes) })
       : predictionMessages.ruleAllowsOnly({ rule: rule.name, nodes: names(rule.nodes) });
-  const groupName = picture.resources.find((resource) => resource.sid === sid)?.group ?? null;
-  const group = picture.groups.find(({ name }) => name === groupName);
+  const groupName = snapshot.resources.find((resource) => resource.sid === sid)?.group ?? null;
+  const group = snapshot.groups.find(({ name }) => name === groupName);
   if (group?.restricted === true && !reported.leftOut.has(ruleIdOfGroup(group.name)) && !isLeft(group.nodes))
     return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });
   const apart = inForce.find(
@@ -45,15 +45,15 @@ export function whyStuck(picture: ClusterPicture, sid: string, { usable, reporte
  * @param leftOut IDs of the rules that HA ignores.
  */
 export function brokenRules(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   outcomes: readonly ResourceOutcome[],
   leftOut: ReadonlySet<string>,
 ): string[] {
-  if (picture.rules.length === 0) return [];
-  const places = new Map(picture.resources.map(({ sid, node }) => [sid, node]));
+  if (snapshot.rules.length === 0) return [];
+  const places = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
   for (const { sid, from, to, fate } of outcomes)
     places.set(sid, fate === 'stuck' || fate === 'unknown' ? null : (to ?? from));
-  return picture.rules.flatMap((rule) => {
+  return snapshot.rules.flatMap((rule) => {
     if (rule.disabled !== false || leftOut.has(rule.name)) return [];
     const nodes = rule.resources.flatMap((sid) => places.get(sid) ?? []);
     if (rule.kind === 'resourceAffinity') {
@@ -65,7 +65,7 @@ export function brokenRules(
       if (rule.affinity === 'negative' && different < nodes.length)
         return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
     }
-    const allowed = new Set(wantedNodes(rule, picture.nodes).map(({ name }) => name));
+    const allowed = new Set(wantedNodes(rule, snapshot.nodes).map(({ name }) => name));
     if (rule.kind === 'nodeAffinity' && rule.strict === true && nodes.some((node) => !allowed.has(node)))
       return [predictionMessages.strictRuleViolated({ rule: rule.name })];
     return [];

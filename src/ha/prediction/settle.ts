@@ -1,5 +1,5 @@
 import type { ServiceRecord } from '../haRecords.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { reportedServices } from './reportedServices.ts';
 
@@ -15,19 +15,19 @@ export interface Settled {
 }
 
 /** Simulates the HA manager after a node is put in maintenance. */
-export function drain(picture: ClusterPicture, node: string): Settled {
+export function drain(snapshot: ClusterSnapshot, node: string): Settled {
   return settle({
-    ...picture,
-    nodes: picture.nodes.map((member) =>
+    ...snapshot,
+    nodes: snapshot.nodes.map((member) =>
       member.name === node && member.online === true ? { ...member, haState: 'maintenance' } : member,
     ),
   });
 }
 
 /** Simulates the HA manager on a snapshot until no service moves. */
-export function settle(picture: ClusterPicture): Settled {
-  const round = new ForeseenRound(reportedServices(picture), usableNodes(picture));
-  return { round, isAtRest: playRounds(round, picture) };
+export function settle(snapshot: ClusterSnapshot): Settled {
+  const round = new ForeseenRound(reportedServices(snapshot), usableNodes(snapshot));
+  return { round, isAtRest: playRounds(round, snapshot) };
 }
 
 /**
@@ -37,7 +37,7 @@ export function settle(picture: ClusterPicture): Settled {
  *
  * @returns whether the placement became stable.
  */
-export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterPicture, 'nodes'>): boolean {
+export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterSnapshot, 'nodes'>): boolean {
   const alive = nodes.filter(({ online }) => online === true);
   const members: Members = {
     alive: new Set(alive.map(({ name }) => name)),

@@ -1,13 +1,13 @@
 import { saidAll } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 
 /** Returns a caveat if HA resources are assigned to nodes that are not cluster members, such as a removed node. */
 export function strayResources({
   cluster,
   nodes,
   resources,
-}: Pick<ClusterPicture, 'cluster' | 'nodes' | 'resources'>): string[] {
+}: Pick<ClusterSnapshot, 'cluster' | 'nodes' | 'resources'>): string[] {
   const members = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
   if (cluster.sections.status.state !== 'read' || members.size === 0) return [];

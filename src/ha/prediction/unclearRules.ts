@@ -3,7 +3,7 @@ import { checkMessages } from '../checks/checkMessages.ts';
 import { said } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 
 /** A rule or group whose effect cannot be determined. */
 export interface UnclearRule {
@@ -20,7 +20,7 @@ export function unclearRules({
   rules,
   groups,
   resources,
-}: Pick<ClusterPicture, 'rules' | 'groups' | 'resources'>): UnclearRule[] {
+}: Pick<ClusterSnapshot, 'rules' | 'groups' | 'resources'>): UnclearRule[] {
   const known = new Set(groups.map(({ name }) => name));
   const ofRules = rules
     // A rule that represents a group is checked through the group.

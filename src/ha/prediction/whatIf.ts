@@ -3,7 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
-import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
+import { type ClusterSnapshot, isIgnored } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { leftAlone } from './leftAlone.ts';
 import { targetsAfter } from './loadAfter.ts';
@@ -24,45 +24,45 @@ import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
  *
  * @param lost node names. Names that are not in the cluster are reported in `unknowns`.
  */
-export function whatIf(reported: ClusterPicture, lost: readonly string[]): WhatIf {
+export function whatIf(reported: ClusterSnapshot, lost: readonly string[]): WhatIf {
   return foreseeLosses(reported)(lost);
 }
 
 /** Prepares a snapshot once and returns a function that runs {@link whatIf} on it for any set of nodes. */
-export function foreseeLosses(reported: ClusterPicture): (lost: readonly string[]) => WhatIf {
+export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string[]) => WhatIf {
   const { cluster } = reported;
   const isSplit = isQuorateSide(reported);
-  const picture: ClusterPicture = {
+  const snapshot: ClusterSnapshot = {
     ...reported,
     cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
     // HA does not recover a resource that is being removed.
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
-  const ignored = new Set(picture.resources.filter(isIgnored).map(({ sid }) => sid));
-  const services = reportedServices(picture);
+  const ignored = new Set(snapshot.resources.filter(isIgnored).map(({ sid }) => sid));
+  const services = reportedServices(snapshot);
   const read: Read = {
-    picture,
+    snapshot,
     services,
-    ties: new TiedGuests(picture),
+    ties: new TiedGuests(snapshot),
     missing: [
       ...(isSplit ? [predictionMessages.networkSplit()] : []),
-      ...missingInputs(picture),
-      ...(picture.resources.length > 0 && picture.cluster.master.state === 'unknown'
+      ...missingInputs(snapshot),
+      ...(snapshot.resources.length > 0 && snapshot.cluster.master.state === 'unknown'
         ? [missingDataMessages.masterMissing()]
         : []),
     ],
-    whyUnclear: whyUnclear(picture, services),
-    unmanaged: picture.guests.filter(
+    whyUnclear: whyUnclear(snapshot, services),
+    unmanaged: snapshot.guests.filter(
       (guest) =>
         guest.status === 'running' && (guest.haManaged === 'notManaged' || ignored.has(sidOf(guest))),
     ),
-    leftAlone: leftAlone(picture),
+    leftAlone: leftAlone(snapshot),
   };
   return (lost) => foresee(read, lost);
 }
 
 interface Read {
-  readonly picture: ClusterPicture;
+  readonly snapshot: ClusterSnapshot;
   readonly services: ReportedServices;
   readonly ties: TiedGuests;
   readonly missing: readonly string[];
@@ -75,24 +75,24 @@ interface Read {
 }
 
 function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
-  const { picture, services, ties, missing, unmanaged } = read;
+  const { snapshot, services, ties, missing, unmanaged } = read;
   const offline = new Set(nodeNames);
   const lost = [...offline];
-  const strangers = lost.filter((name) => picture.nodes.every((node) => node.name !== name));
+  const strangers = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
   const unknowns = [...strangers.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
-  const quorum = quorumAfter(picture, offline);
+  const quorum = quorumAfter(snapshot, offline);
   if (quorum.holds === null && strangers.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
-  const { state: fencing } = picture.cluster.fencing;
+  const { state: fencing } = snapshot.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
-  const loss = quorum.holds === false ? quorumLoss(picture, offline) : null;
+  const loss = quorum.holds === false ? quorumLoss(snapshot, offline) : null;
   if (loss !== null && loss.unsure.size > 0)
     unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.unsure].join(', ') }));
-  const placed = quorum.holds === true && !isDisarmed ? placeAll(picture, services, offline) : null;
+  const placed = quorum.holds === true && !isDisarmed ? placeAll(snapshot, services, offline) : null;
   const down = new Set([...offline, ...(loss?.resets ?? [])]);
   const outcomes = (
     placed !== null
       ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, ties)
-      : picture.resources.map((resource) =>
+      : snapshot.resources.map((resource) =>
           loss !== null
             ? withoutQuorum(resource, offline, loss)
             : quorum.holds === null
@@ -104,24 +104,24 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
     .filter(({ fate }) => fate !== 'stays');
   unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(outcomes, ties));
   return {
-    cluster: picture.cluster.key,
+    cluster: snapshot.cluster.key,
     lost,
     isExact: unknowns.length === 0,
     unknowns,
     quorum,
     resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceS })),
     resources: outcomes,
-    staying: picture.resources.length - outcomes.length,
+    staying: snapshot.resources.length - outcomes.length,
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
-    targets: targetsAfter(picture.nodes, ties.guestOf, down, outcomes),
-    brokenRules: quorum.holds === true ? brokenRules(picture, outcomes, services.leftOut) : [],
+    targets: targetsAfter(snapshot.nodes, ties.guestOf, down, outcomes),
+    brokenRules: quorum.holds === true ? brokenRules(snapshot, outcomes, services.leftOut) : [],
     timeline: timelineOf({
       lost,
-      off: picture.nodes.flatMap(({ name, online }) => (offline.has(name) && online === false ? [name] : [])),
+      off: snapshot.nodes.flatMap(({ name, online }) => (offline.has(name) && online === false ? [name] : [])),
       quorum,
-      isMasterLost: offline.has(picture.cluster.master.node ?? ''),
+      isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],
       isDisarmed,
       outcomes,
@@ -129,9 +129,9 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   };
 }
 
-function whyUnclear(picture: ClusterPicture, { unclear }: ReportedServices): (sid: string) => string | null {
-  const isUnread = isPlacementUnread(picture);
-  const unreported = new Set(picture.resources.filter((one) => !isWishReported(one)).map(({ sid }) => sid));
+function whyUnclear(snapshot: ClusterSnapshot, { unclear }: ReportedServices): (sid: string) => string | null {
+  const isUnread = isPlacementUnread(snapshot);
+  const unreported = new Set(snapshot.resources.filter((one) => !isWishReported(one)).map(({ sid }) => sid));
   return (sid) => {
     if (isUnread) return predictionMessages.rulesNotLoaded();
     if (unclear.has(sid)) return predictionMessages.ruleNotUnderstood();

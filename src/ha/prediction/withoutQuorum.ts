@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import type { ClusterPicture } from './clusterPicture.ts';
+import type { ClusterSnapshot } from './clusterPicture.ts';
 import { isToRun, keepsBusy } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
@@ -14,12 +14,12 @@ export interface QuorumLoss {
 }
 
 /** Predicts which of the remaining nodes self-fence when the loss of the `lost` nodes ends quorum. */
-export function quorumLoss(picture: ClusterPicture, lost: ReadonlySet<string>): QuorumLoss {
+export function quorumLoss(snapshot: ClusterSnapshot, lost: ReadonlySet<string>): QuorumLoss {
   const resets = new Set<string>();
   const unsure = new Set<string>();
-  for (const node of picture.nodes) {
+  for (const node of snapshot.nodes) {
     if (lost.has(node.name) || node.online === false) continue;
-    const isReset = node.online === null ? null : resetsItself(node, picture.resources);
+    const isReset = node.online === null ? null : resetsItself(node, snapshot.resources);
     if (isReset === true) resets.add(node.name);
     if (isReset === null) unsure.add(node.name);
   }

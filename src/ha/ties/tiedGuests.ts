@@ -1,7 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { NodeStorage } from '../../contract/model/guestTies.ts';
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
 import { localResourceMessages } from './localResourceMessages.ts';
 import { moveReasons } from './moveReasons.ts';
@@ -17,7 +17,7 @@ export class TiedGuests {
   readonly #storages: ReadonlyMap<string, ReadonlyMap<string, NodeStorage> | null>;
   readonly #memoryBytes: ReadonlyMap<string, number | null>;
 
-  constructor({ guests, nodes }: Pick<ClusterPicture, 'guests' | 'nodes'>) {
+  constructor({ guests, nodes }: Pick<ClusterSnapshot, 'guests' | 'nodes'>) {
     this.#guests = guestsBySid(guests);
     this.#storages = new Map(
       nodes.map(({ name, storages }) => [

@@ -4,7 +4,7 @@ import { pathGuest, pathNode } from '../routes/route.ts';
 import { forBothTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';
 import type { ConsoleKind } from './consoleTickets.ts';
 
-const pictureRules: Rules = {
+const vncRules: Rules = {
   websocket: flag,
   'generate-password': flag,
   height: integer(16, 2160),
@@ -36,7 +36,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
         ...console,
         template: `${template}/vncproxy`,
         privileges,
-        rules: pictureRules,
+        rules: vncRules,
         handle: (context) => openGuest(context, 'picture'),
       },
     ];
@@ -58,7 +58,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
       isDoneHere: true,
       template: `/nodes/{node}/${shell}`,
       privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
-      rules: { ...shellRules, ...pictureRules },
+      rules: { ...shellRules, ...vncRules },
       handle({ user }) {
         refuseToken(user);
         throw new PveError(501, `The simulator has no ${shell}\n`);

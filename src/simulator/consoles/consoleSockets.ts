@@ -11,7 +11,7 @@ import type { ConsoleTicket } from './consoleTickets.ts';
 import { RfbServer } from './rfbServer.ts';
 import { SimulatedTerminal } from './terminal.ts';
 import { TermproxyReader } from './termproxy.ts';
-import { TextPicture } from './textPicture.ts';
+import { TextScreen } from './textPicture.ts';
 
 export interface ConsoleSocketsOptions {
   /** The node that receives the connection. */
@@ -114,7 +114,7 @@ export class ConsoleSockets {
       socket.close();
       return;
     }
-    const reader = ticket.kind === 'picture' ? this.#picture(session) : this.#terminal(session);
+    const reader = ticket.kind === 'picture' ? this.#screen(session) : this.#terminal(session);
     socket.on('message', (data) => {
       // Messages are Buffers unless another binary type is configured.
       if (!reader.read(data as Buffer)) socket.close();
@@ -136,19 +136,19 @@ export class ConsoleSockets {
     );
   }
 
-  #picture(session: Session): { read(bytes: Buffer): boolean } {
+  #screen(session: Session): { read(bytes: Buffer): boolean } {
     const { ticket, socket, guest } = session;
-    const picture = new TextPicture();
-    let shell = this.#shell(session, (output) => picture.write(output));
+    const screen = new TextScreen();
+    let shell = this.#shell(session, (output) => screen.write(output));
     return new RfbServer({
       name: guest?.name ?? '',
       password: ticket.password,
-      picture,
+      screen,
       input: { type: (text) => shell.type(text) },
       onReset: () => {
-        picture.clear();
-        picture.write('Restarting: Ctrl+Alt+Del was pressed.\n');
-        shell = this.#shell(session, (output) => picture.write(output));
+        screen.clear();
+        screen.write('Restarting: Ctrl+Alt+Del was pressed.\n');
+        shell = this.#shell(session, (output) => screen.write(output));
       },
       send: (bytes) => socket.send(bytes),
     });

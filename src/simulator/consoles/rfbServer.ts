@@ -1,11 +1,11 @@
 import { createCipheriv, randomBytes } from 'node:crypto';
 import type { TerminalInput } from './termproxy.ts';
-import type { Area, TextPicture } from './textPicture.ts';
+import type { Area, TextScreen } from './textPicture.ts';
 
 export interface RfbServerOptions {
   readonly name: string;
   readonly password: string;
-  readonly picture: TextPicture;
+  readonly screen: TextScreen;
   readonly input: Pick<TerminalInput, 'type'>;
   /** Called when Ctrl+Alt+Del is pressed. */
   readonly onReset: () => void;
@@ -59,7 +59,7 @@ export class RfbServer {
   /** Sends the changed area if the client is waiting for an update. */
   refresh(): void {
     if (!this.#isAwaited) return;
-    const area = this.#options.picture.takeChanges();
+    const area = this.#options.screen.takeChanges();
     if (area !== null) this.#sendArea(area);
   }
 
@@ -89,7 +89,7 @@ export class RfbServer {
   }
 
   #take(message: Buffer): boolean {
-    const { send, picture, name } = this.#options;
+    const { send, screen, name } = this.#options;
     switch (this.#step) {
       case 'version':
         this.#step = 'security';
@@ -114,8 +114,8 @@ export class RfbServer {
         this.#step = 'open';
         const title = Buffer.from(name);
         const head = Buffer.alloc(24);
-        head.writeUInt16BE(picture.width, 0);
-        head.writeUInt16BE(picture.height, 2);
+        head.writeUInt16BE(screen.width, 0);
+        head.writeUInt16BE(screen.height, 2);
         // 32 bits per pixel, depth 24, true color with 8 bits per channel.
         head.set([32, 24, 0, 1, 0, 255, 0, 255, 0, 255, 16, 8, 0], 4);
         head.writeUInt32BE(title.length, 20);
@@ -128,7 +128,7 @@ export class RfbServer {
   }
 
   #command(message: Buffer): boolean {
-    const { picture } = this.#options;
+    const { screen } = this.#options;
     if (message[0] === 0) {
       if (message[4] !== 32) return false;
       this.#form = {
@@ -137,8 +137,8 @@ export class RfbServer {
       };
     } else if (message[0] === 3) {
       const isForChanges = message[1] === 1;
-      const changes = picture.takeChanges();
-      const area = isForChanges ? changes : { top: 0, height: picture.height };
+      const changes = screen.takeChanges();
+      const area = isForChanges ? changes : { top: 0, height: screen.height };
       this.#isAwaited = area === null;
       if (area !== null) this.#sendArea(area);
     } else if (message[0] === 4) {
@@ -149,13 +149,13 @@ export class RfbServer {
   }
 
   #sendArea({ top, height }: Area): void {
-    const { picture, send } = this.#options;
+    const { screen, send } = this.#options;
     this.#isAwaited = false;
-    const dots = picture.dots({ top, height });
+    const dots = screen.dots({ top, height });
     const bytes = Buffer.alloc(16 + dots.length * 4);
     bytes.writeUInt16BE(1, 2);
     bytes.writeUInt16BE(top, 6);
-    bytes.writeUInt16BE(picture.width, 8);
+    bytes.writeUInt16BE(screen.width, 8);
     bytes.writeUInt16BE(height, 10);
     const [red, green, blue] = this.#form.shifts;
     for (const [index, colour] of dots.entries()) {

@@ -28,7 +28,7 @@ export interface Area {
 }
 
 /** A text-mode VM screen: scrolling lines drawn in a large pixel font. */
-export class TextPicture {
+export class TextScreen {
   readonly width = columns * cellWidth + 4;
   readonly height = rows * cellHeight + 4;
   #lines: string[] = [''];

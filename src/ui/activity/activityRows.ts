@@ -5,7 +5,7 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { itemStanding } from '../changes/itemStanding.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
@@ -21,15 +21,15 @@ import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
  * @param serverNowMs returns the current time on a connection's server, whose clock produced the timestamps.
  */
 export function activityRows(
-  pictures: readonly DeskPicture[],
+  snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const offered = pictures.filter(({ isOffered }) => isOffered !== false);
+  const offered = snapshots.filter(({ isOffered }) => isOffered !== false);
   const runs = offered
-    .flatMap((picture) => picture.runs.map((run) => ({ picture, run })))
+    .flatMap((snapshot) => snapshot.runs.map((run) => ({ picture: snapshot, run })))
     .sort((a, b) => (b.run.created_at ?? 0) - (a.run.created_at ?? 0));
   const entries = offered
-    .flatMap((picture) => picture.entries.map((entry) => ({ picture, entry })))
+    .flatMap((snapshot) => snapshot.entries.map((entry) => ({ picture: snapshot, entry })))
     .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
   const failures = offered.flatMap(({ connectionId, connectionName, failure }) =>
     failure === null
@@ -53,15 +53,15 @@ export function activityRows(
     return failures.length > 0 ? failures : [wordRow('activity/none', activityMessages.empty())];
   return [
     ...failures,
-    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId))),
+    ...runs.map(({ picture: snapshot, run }) => runRow(snapshot, run, serverNowMs(snapshot.connectionId))),
     ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
   ];
 }
 
-function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
-  const { connectionId } = picture;
+function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListRow {
+  const { connectionId } = snapshot;
   const state = runState(run);
-  const cluster = plainText(picture.nameCluster(run.cluster ?? ''), 60);
+  const cluster = plainText(snapshot.nameCluster(run.cluster ?? ''), 60);
   const count = run.results.length;
   const verb = operateTitle(run);
   const label =
@@ -90,7 +90,7 @@ function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
     task: taskOfRun(connectionId, run),
     children: run.results.map((item): ListRow => {
-      const { state: itemState, message, upid } = itemStanding(item, picture);
+      const { state: itemState, message, upid } = itemStanding(item, snapshot);
       const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
       const name = `${opWord(item.op)} ${itemLabel(item)}`;
       const said = plainText(message ?? '', 200);
@@ -118,7 +118,7 @@ function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
 }
 
 function journalRow(
-  entries: readonly { readonly picture: DeskPicture; readonly entry: AuditEntry }[],
+  entries: readonly { readonly snapshot: ChangesSnapshot; readonly entry: AuditEntry }[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow {
   const description = activityMessages.journalCount({ count: entries.length });
@@ -132,7 +132,7 @@ function journalRow(
     contextValue: 'journal',
     isOpen: false,
     open: null,
-    children: entries.map(({ picture: { connectionId, nameCluster }, entry }): ListRow => {
+    children: entries.map(({ snapshot: { connectionId, nameCluster }, entry }): ListRow => {
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
       const age =

@@ -78,14 +78,14 @@ class DeletionPage extends BasePage implements ConsolePage {
 
   build(nowMs: number): PageContent {
     const { connectionId, requestId } = this.#address;
-    const picture = this.#poller.picture(connectionId);
+    const snapshot = this.#poller.snapshot(connectionId);
     const { model } = this.#surroundings;
     return deletionContent({
       requestId,
       request: this.#request === null ? null : asShown(model, connectionId, this.#request),
       comparison: this.#comparison,
-      me: picture?.me ?? null,
-      failure: picture?.failure ?? this.#failure,
+      me: snapshot?.me ?? null,
+      failure: snapshot?.failure ?? this.#failure,
       clockOffsetMs: model.clockOffsetMs(connectionId),
       nowMs,
       runningGuest: this.#runningGuest(),

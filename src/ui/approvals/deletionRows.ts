@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planWords.ts';
@@ -29,45 +29,45 @@ export interface DeletionAddress {
  * @param serverNowMs returns the current time on a server's clock, which its requests' timestamps use
  */
 export function deletionRows(
-  pictures: readonly DeskPicture[],
+  snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const offered = pictures.filter(({ isOffered }) => isOffered !== false);
-  const all = offered.flatMap((picture) =>
-    picture.requests.map((request): Placed => ({ picture, request, group: groupOf(request) })),
+  const offered = snapshots.filter(({ isOffered }) => isOffered !== false);
+  const all = offered.flatMap((snapshot) =>
+    snapshot.requests.map((request): Placed => ({ snapshot, request, group: groupOf(request) })),
   );
   const shown = all.filter(
-    ({ picture, request, group }) =>
+    ({ snapshot, request, group }) =>
       group !== 'closed' ||
-      serverNowMs(picture.connectionId) - (request.updated_at ?? 0) * 1000 < closedShownMs,
+      serverNowMs(snapshot.connectionId) - (request.updated_at ?? 0) * 1000 < closedShownMs,
   );
   return [
     ...offered.flatMap(identityRows),
     ...groups.flatMap(({ id, title, isOpen }) => {
       const rows = shown
         .filter(({ group }) => group === id)
-        .map((placed) => requestRow(placed, serverNowMs(placed.picture.connectionId)));
+        .map((placed) => requestRow(placed, serverNowMs(placed.snapshot.connectionId)));
       return rows.length === 0 ? [] : [heading(id, title, isOpen, rows)];
     }),
     ...(shown.length === 0 && offered.some(({ readAtMs }) => readAtMs !== null)
       ? [wordRow('deletions/none', approvalViewMessages.empty())]
       : []),
-    ...pictures.filter(({ isOffered }) => isOffered === false).map(withoutRequests),
+    ...snapshots.filter(({ isOffered }) => isOffered === false).map(withoutRequests),
   ];
 }
 
 /** Counts the requests that the current user can approve. */
-export function decisionsWaiting(pictures: readonly DeskPicture[]): number {
-  return pictures.reduce((sum, { requests }) => sum + requests.filter(needsMyDecision).length, 0);
+export function decisionsWaiting(snapshots: readonly ChangesSnapshot[]): number {
+  return snapshots.reduce((sum, { requests }) => sum + requests.filter(needsMyDecision).length, 0);
 }
 
 /**
  * Returns the tooltip of the badge. It lists unavailable servers, so that they are not mistaken for having no
  * requests.
  */
-export function badgeText(pictures: readonly DeskPicture[]): string {
-  const count = decisionsWaiting(pictures);
-  const unknown = pictures.filter(({ failure, isOffered }) => failure !== null && isOffered !== false);
+export function badgeText(snapshots: readonly ChangesSnapshot[]): string {
+  const count = decisionsWaiting(snapshots);
+  const unknown = snapshots.filter(({ failure, isOffered }) => failure !== null && isOffered !== false);
   return [
     approvalViewMessages.badge({ count }),
     ...unknown.map(({ connectionName }) =>
@@ -79,7 +79,7 @@ export function badgeText(pictures: readonly DeskPicture[]): string {
 type GroupId = 'mine' | 'others' | 'approved' | 'closed';
 
 interface Placed {
-  readonly picture: DeskPicture;
+  readonly snapshot: ChangesSnapshot;
   readonly request: DeletionRequest;
   readonly group: GroupId;
 }
@@ -105,8 +105,8 @@ function groupOf(request: DeletionRequest): GroupId {
   }
 }
 
-function identityRows(picture: DeskPicture): ListRow[] {
-  const { connectionId, connectionName, me, failure } = picture;
+function identityRows(snapshot: ChangesSnapshot): ListRow[] {
+  const { connectionId, connectionName, me, failure } = snapshot;
   const name = plainText(connectionName, 60);
   const rows: ListRow[] = [];
   if (me !== null) {
@@ -166,7 +166,7 @@ function identityRows(picture: DeskPicture): ListRow[] {
 }
 
 /** Returns the row for a server without approvals: proxbox-api, or an aggregator without a database. */
-function withoutRequests({ connectionId, connectionName }: DeskPicture): ListRow {
+function withoutRequests({ connectionId, connectionName }: ChangesSnapshot): ListRow {
   return wordRow(
     `unoffered/${connectionId}`,
     plainText(connectionName, 60),
@@ -195,13 +195,13 @@ function heading(id: GroupId, title: string, isOpen: boolean, children: readonly
   };
 }
 
-function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
+function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
-  const cluster = plainText(picture.nameCluster(request.cluster ?? ''), 60);
+  const cluster = plainText(snapshot.nameCluster(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
-  const address: DeletionAddress = { connectionId: picture.connectionId, requestId: request.id };
+  const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = wordsOf(request);
   const user = nameOf(request.requested_by);
   const parts = [
@@ -212,7 +212,7 @@ function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
     request.state === 'pending' ? left : state.label,
   ];
   return {
-    id: `request/${picture.connectionId}/${request.id}`,
+    id: `request/${snapshot.connectionId}/${request.id}`,
     label: guest,
     description: parts.filter((part) => part !== null && part !== '').join(' · '),
     state,
@@ -241,7 +241,7 @@ function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
     children: [],
     isOpen: false,
     open: { command: 'proxbox.deletion.open', argument: address },
-    task: taskOfRequest(picture.connectionId, request),
+    task: taskOfRequest(snapshot.connectionId, request),
   };
 }
 

@@ -3,7 +3,7 @@ import type { DeletionRequest, DeletionState } from '../../contract/intent/delet
 import type { Notification, NotificationSettings } from '../../domain/notifications/noticeKinds.ts';
 import { linkFree } from '../../domain/notifications/noticeWords.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
@@ -31,12 +31,12 @@ export class RequestNotifier {
   }
 
   /** Returns the notifications for everything that has changed since the previous check. */
-  check(pictures: readonly DeskPicture[]): Notification[] {
-    const notifications = pictures.flatMap((picture) => this.#notificationsFor(picture));
+  check(snapshots: readonly ChangesSnapshot[]): Notification[] {
+    const notifications = snapshots.flatMap((snapshot) => this.#notificationsFor(snapshot));
     return this.#settings.isOn('deletion') ? notifications : [];
   }
 
-  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notification[] {
+  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: ChangesSnapshot): Notification[] {
     if (me === null || readAtMs === null) return [];
     const before = this.#seen.get(connectionId);
     this.#seen.set(connectionId, {

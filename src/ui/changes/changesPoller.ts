@@ -12,11 +12,11 @@ import { intentSentence } from './intentErrors.ts';
 /** A connection to a server that may support changes. */
 export interface ChangesConnection extends PolledServer {
   readonly intent: IntentClient;
-  readonly nameCluster: DeskPicture['nameCluster'];
+  readonly nameCluster: ChangesSnapshot['nameCluster'];
 }
 
 /** The latest data polled from one server. After a failed poll, the previous data is kept along with the error. */
-export interface DeskPicture {
+export interface ChangesSnapshot {
   readonly connectionId: string;
   readonly connectionName: string;
   /** Returns the display name for the key of one of this server's clusters. */
@@ -46,7 +46,7 @@ const openStates = ['pending', 'approved', 'executing'];
 const closedStates = ['rejected', 'succeeded', 'failed'];
 
 /** Polls the user's identity, the approval requests and the runs of every reachable server that allows changes. */
-export class ChangesPoller extends ServerPoller<ChangesConnection, DeskPicture> {
+export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapshot> {
   request(connectionId: string, requestId: number): DeletionRequest | undefined {
     return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
@@ -65,7 +65,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, DeskPicture> 
   }
 
   #isBusy(): boolean {
-    return this.pictures.some(
+    return this.snapshots.some(
       ({ requests, runs }) =>
         requests.some(({ state }) => state === 'executing') || runs.some(({ state }) => state === 'running'),
     );

@@ -1,14 +1,14 @@
 import type { RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
-import type { DeskPicture } from './changesPoller.ts';
+import type { ChangesSnapshot } from './changesPoller.ts';
 import { deletionState } from './deletionStates.ts';
 import { runItemState } from './runStates.ts';
 
 /** Combines a run item with its approval request to get the item's current status. */
 
 /** The last polled approval requests of a server. They are stale if `failure` is set. */
-export type KnownRequests = Pick<DeskPicture, 'requests' | 'failure'>;
+export type KnownRequests = Pick<ChangesSnapshot, 'requests' | 'failure'>;
 
 /** The current status of one item of a run. */
 export interface ItemStanding {

@@ -42,20 +42,20 @@ export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddr
 }
 
 /** Returns the tasks of all runs and requests, newest first. */
-export function knownTasks(picture: {
+export function knownTasks(snapshot: {
   readonly connectionId: string;
   readonly nameCluster: (key: string) => string;
   readonly runs: readonly IntentRun[];
   readonly requests: readonly DeletionRequest[];
 }): KnownTask[] {
-  const { connectionId, nameCluster } = picture;
-  const requestTasks = picture.requests.flatMap((request) => {
+  const { connectionId, nameCluster } = snapshot;
+  const requestTasks = snapshot.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];
     const guest = guestLabel({ ...request, cluster: nameCluster(address.cluster) });
     return [{ label: wordsOf(request).command({ guest }), address }];
   });
-  const applied = picture.runs.flatMap(({ cluster, results }) =>
+  const applied = snapshot.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): KnownTask[] =>
       cluster === null || item.proxmox_upid === null
         ? []

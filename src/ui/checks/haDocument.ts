@@ -3,7 +3,7 @@ import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { whyNotRead } from '../../ha/checks/notChecked.ts';
 import { byCodeUnit } from '../../ha/haRecords.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { haDocumentMessages } from './haDocumentMessages.ts';
@@ -24,7 +24,7 @@ const valueLength = 500;
 const notReported = haDocumentMessages.notReported();
 
 /** Renders a cluster's HA configuration. The text contains no times, so it only changes when the configuration does. */
-export function haDocument(picture: ClusterPicture, clusterName: string): HaDocument {
+export function haDocument(snapshot: ClusterSnapshot, clusterName: string): HaDocument {
   const lines: string[] = [];
   const anchors = new Map<Anchor, number>();
   const add = (text: string, anchor?: Anchor): void => {
@@ -43,14 +43,14 @@ export function haDocument(picture: ClusterPicture, clusterName: string): HaDocu
   };
 
   add(`# ${haDocumentMessages.header({ cluster: plainText(clusterName, 100) })}`);
-  writeCluster(picture, block, property);
+  writeCluster(snapshot, block, property);
   const heading = (title: string, section: SectionName, count: number): void => {
-    const why = whyNotRead(section, picture.cluster.sections[section]);
+    const why = whyNotRead(section, snapshot.cluster.sections[section]);
     add('');
     if (why !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason: why })}`);
     else add(`# ${count === 0 ? haDocumentMessages.emptySection({ section: title }) : title}`);
   };
-  const { groups, rules, resources, cluster } = picture;
+  const { groups, rules, resources, cluster } = snapshot;
   if (cluster.placementModel !== 'rules' || groups.length > 0) {
     heading(haDocumentMessages.groups(), 'haGroups', groups.length);
     for (const group of byName(groups)) writeGroup(group, block, property);
@@ -63,7 +63,7 @@ export function haDocument(picture: ClusterPicture, clusterName: string): HaDocu
   for (const resource of [...resources].sort((a, b) => byNumber(a, b)))
     writeResource(resource, groups, block, property);
 
-  const unmanaged = picture.guests
+  const unmanaged = snapshot.guests
     .filter(
       ({ status, template, haManaged }) => status === 'running' && !template && haManaged === 'notManaged',
     )
@@ -90,7 +90,7 @@ export function haDocument(picture: ClusterPicture, clusterName: string): HaDocu
 type Block = (type: string, id: string, anchor: Anchor) => void;
 type Property = (key: string, value: string | number | boolean | null, anchor?: Anchor) => void;
 
-function writeCluster({ cluster, nodes }: ClusterPicture, block: Block, property: Property): void {
+function writeCluster({ cluster, nodes }: ClusterSnapshot, block: Block, property: Property): void {
   const { quorum, fencing } = cluster;
   block('cluster', cluster.name, 'cluster');
   property(

@@ -3,7 +3,7 @@ import type { ConsoleRequest } from '../../contract/consoles.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';
 import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
@@ -51,16 +51,16 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
 export function consoleRefusal(
   model: FleetModel,
   { id, cluster }: ConsoleSubject,
-  picture: Pick<DeskPicture, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
+  snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
 ): ConsoleRefusal | null {
   const guest = model.guest(id);
   if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };
-  if (picture?.isOffered === true && picture.me?.consoles_available === false)
+  if (snapshot?.isOffered === true && snapshot.me?.consoles_available === false)
     return {
-      sentence: consoleTargetMessages.unsupported({ connection: picture.connectionName }),
+      sentence: consoleTargetMessages.unsupported({ connection: snapshot.connectionName }),
       remedy: null,
     };
-  const refusal = operateRefusal(picture, cluster, 'open_console');
+  const refusal = operateRefusal(snapshot, cluster, 'open_console');
   if (refusal !== null) return refusal;
   return guest?.status === 'stopped'
     ? { sentence: consoleTargetMessages.guestNotRunning(), remedy: 'start' }

@@ -33,7 +33,7 @@ const factsMs = 5 * 60_000;
 export function openGuestPage(
   about: string,
   surroundings: PageSurroundings,
-  poller: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
+  poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
 ): ConsolePage | null {
   return about.startsWith('guest:') ? new GuestPage(about, surroundings, poller) : null;
 }
@@ -41,7 +41,7 @@ export function openGuestPage(
 class GuestPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #poller: Pick<ChangesPoller, 'picture'>;
+  readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
   readonly #readings = new GuestReadings();
   readonly #detail: PagePoller<GuestReading>;
@@ -57,7 +57,7 @@ class GuestPage extends BasePage implements ConsolePage {
   constructor(
     guestId: string,
     surroundings: PageSurroundings,
-    poller: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
+    poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
   ) {
     super();
     this.about = guestId;
@@ -148,7 +148,7 @@ class GuestPage extends BasePage implements ConsolePage {
 
   /** Reloads pending changes when a run progresses, because the run may have reverted them. */
   #noteRun(): void {
-    const [newest] = this.#operated().picture?.runs ?? [];
+    const [newest] = this.#operated().serverSnapshot?.runs ?? [];
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
@@ -168,24 +168,24 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   #verbs(): ActionButton[] {
-    const { guest, place, picture } = this.#operated();
-    return guest === undefined || place === undefined ? [] : guestButtons(this.about, guest, place, picture);
+    const { guest, place, serverSnapshot } = this.#operated();
+    return guest === undefined || place === undefined ? [] : guestButtons(this.about, guest, place, serverSnapshot);
   }
 
   #revert(): ActionButton | null {
-    const { guest, place, picture } = this.#operated();
+    const { guest, place, serverSnapshot } = this.#operated();
     return guest === undefined || place === undefined
       ? null
-      : { ...guestButton('revert', this.about, guest, place, picture), label: guestPageMessages.revert() };
+      : { ...guestButton('revert', this.about, guest, place, serverSnapshot), label: guestPageMessages.revert() };
   }
 
   #haVerbs(): ActionButton[] {
     const { model } = this.#surroundings;
-    const { guest, place, picture } = this.#operated();
+    const { guest, place, serverSnapshot } = this.#operated();
     const resource = model.resource(model.resourceIdOf(this.about) ?? '');
     return guest === undefined || place === undefined
       ? []
-      : guestHaButtons(this.about, guest, resource, place, picture);
+      : guestHaButtons(this.about, guest, resource, place, serverSnapshot);
   }
 
   #operated() {
@@ -197,7 +197,7 @@ class GuestPage extends BasePage implements ConsolePage {
     return {
       guest,
       place: { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) },
-      picture: this.#poller.picture(entry.connection.id),
+      serverSnapshot: this.#poller.snapshot(entry.connection.id),
     };
   }
 
@@ -205,7 +205,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { model } = this.#surroundings;
     const subject = consoleSubject(model, this.about);
     if (subject === null) return null;
-    return consoleRefusal(model, subject, this.#poller.picture(subject.connectionId))?.sentence ?? null;
+    return consoleRefusal(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -18,7 +18,7 @@ import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 
 /** Provides the permissions that determine whether the user may change HA. */
-type PermissionSource = Pick<ChangesPoller, 'picture' | 'onDidChange'>;
+type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 
 /** Opens the HA status page for one cluster or for {@link everyCluster}. */
 export function openHaStatusPage(
@@ -111,7 +111,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
   #withButtons(group: CardGroup, isOnly: boolean): CardGroup {
     const entry = this.#model.clusterEntry(group.clusterId);
     if (!isOnly || entry === undefined || this.#permissions === null) return group;
-    const buttons = haStackButtons(entry, this.#permissions.picture(entry.connection.id));
+    const buttons = haStackButtons(entry, this.#permissions.snapshot(entry.connection.id));
     return {
       ...group,
       cards: group.cards.map((card) => (card.id === 'stack' ? { ...card, buttons } : card)),

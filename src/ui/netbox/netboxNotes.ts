@@ -1,23 +1,23 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
 import { changesBySubject, driftWords } from './driftWords.ts';
-import type { NetBoxPicture } from './netboxPoller.ts';
+import type { NetBoxSnapshot } from './netboxPoller.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
 /**
  * Stores the NetBox object and differences of each cluster, node and guest in the model, for the tree, pages and
  * menus.
  */
-export function noteNetBox(model: FleetModel, pictures: readonly NetBoxPicture[]): void {
-  const known = new Map(pictures.map((picture) => [picture.connectionId, picture]));
+export function noteNetBox(model: FleetModel, snapshots: readonly NetBoxSnapshot[]): void {
+  const known = new Map(snapshots.map((snapshot) => [snapshot.connectionId, snapshot]));
   for (const { id: connectionId } of model.connections)
     model.setNetBox(connectionId, notesOf(known.get(connectionId)));
 }
 
-function notesOf(picture: NetBoxPicture | undefined): ReadonlyMap<string, NetBoxNote> {
+function notesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxNote> {
   const notes = new Map<string, NetBoxNote>();
-  if (picture === undefined) return notes;
-  const { connectionId, objects, difference } = picture;
+  if (snapshot === undefined) return notes;
+  const { connectionId, objects, difference } = snapshot;
   for (const object of objects) {
     const id = recordOfSubject(connectionId, object.subject);
     if (id !== null) notes.set(id, { object, drift: [] });

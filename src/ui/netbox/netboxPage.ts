@@ -50,9 +50,9 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   build(): PageContent {
-    const picture = this.#poller.picture(this.about);
-    if (picture === undefined) return notConfiguredContent;
-    const { difference, connectionName, state } = picture;
+    const snapshot = this.#poller.snapshot(this.about);
+    if (snapshot === undefined) return notConfiguredContent;
+    const { difference, connectionName, state } = snapshot;
     const clusters =
       difference === null
         ? []
@@ -62,7 +62,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
           );
     const known = new Set(clusters.flatMap(({ entries }) => entries.map(({ subject }) => subject)));
     this.#chosen = this.#chosen.filter((subject) => known.has(subject));
-    const status = netboxStatus(picture);
+    const status = netboxStatus(snapshot);
     const count = clusters.reduce((sum, drift) => sum + driftCount(drift), 0);
     const busy = state.running === null ? null : netboxViewMessages.updateInProgress();
     const isSelection = this.#chosen.length > 0;
@@ -70,7 +70,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
       tab: 'NetBox',
       title: 'NetBox',
       subtitle: netboxViewMessages.syncedBy({
-        host: hostOf(picture),
+        host: hostOf(snapshot),
         connection: plainText(connectionName, 60),
       }),
       state: [{ state: status }],
@@ -88,15 +88,15 @@ class NetBoxPage extends BasePage implements ConsolePage {
         ownButton(
           'compare',
           netboxViewMessages.compareAgain(),
-          picture.isComparing ? netboxViewMessages.comparingExplanation() : null,
+          snapshot.isComparing ? netboxViewMessages.comparingExplanation() : null,
         ),
       ],
       banners: [],
       summary: netboxViewMessages.summary({ state: status.label, count }),
       blocks: [
-        ...(picture.failure === null
+        ...(snapshot.failure === null
           ? []
-          : [section('failure', netboxViewMessages.unavailable(), text(picture.failure))]),
+          : [section('failure', netboxViewMessages.unavailable(), text(snapshot.failure))]),
         ...clusters.map((drift) => this.#clusterBlock(drift)),
         ...(difference === null ? [] : otherBlocks(difference)),
       ],
@@ -137,7 +137,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   #isKnown(url: string): boolean {
-    const { changes = [], questions = [], gone = [] } = this.#poller.picture(this.about)?.difference ?? {};
+    const { changes = [], questions = [], gone = [] } = this.#poller.snapshot(this.about)?.difference ?? {};
     return /^https?:/i.test(url) && [...changes, ...questions, ...gone].some((object) => object.url === url);
   }
 

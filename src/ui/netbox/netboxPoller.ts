@@ -14,7 +14,7 @@ export interface NetBoxConnection extends PolledServer {
 }
 
 /** The latest NetBox data from one server. After a failed poll, the previous data is kept along with the error. */
-export interface NetBoxPicture {
+export interface NetBoxSnapshot {
   readonly connectionId: string;
   readonly connectionName: string;
   readonly state: NetBoxState;
@@ -50,7 +50,7 @@ interface RequestHistory {
 }
 
 /** Polls the NetBox state of every server that syncs one. It requests comparisons only while a view shows them. */
-export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> {
+export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot> {
   readonly #history = new Map<string, RequestHistory>();
 
   /** Compares Proxmox with NetBox. Never rejects. */
@@ -86,7 +86,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
   }
 
   protected override pauseMs(isWatched: boolean): number {
-    const isBusy = this.pictures.some(({ state }) => state.running !== null);
+    const isBusy = this.snapshots.some(({ state }) => state.running !== null);
     return isBusy ? busyEveryMs : isWatched ? seenEveryMs : restEveryMs;
   }
 
@@ -100,8 +100,8 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     return history;
   }
 
-  #put(picture: NetBoxPicture): void {
-    this.known.set(picture.connectionId, picture);
+  #put(snapshot: NetBoxSnapshot): void {
+    this.known.set(snapshot.connectionId, snapshot);
     this.announce();
   }
 
@@ -154,10 +154,10 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
   }
 
   /** Returns the result of a request, or its error as the `failure` field. */
-  async #try<Found extends Partial<NetBoxPicture>>(
+  async #try<Found extends Partial<NetBoxSnapshot>>(
     { name }: NetBoxConnection,
     request: () => Promise<Found>,
-  ): Promise<Partial<NetBoxPicture>> {
+  ): Promise<Partial<NetBoxSnapshot>> {
     try {
       return { ...(await request()), failure: null };
     } catch (error) {

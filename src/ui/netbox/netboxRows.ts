@@ -5,7 +5,7 @@ import { stateView } from '../../domain/states/states.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
-import type { NetBoxPicture } from './netboxPoller.ts';
+import type { NetBoxSnapshot } from './netboxPoller.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Builds the rows of the NetBox view. */
@@ -28,8 +28,8 @@ export interface NetBoxWords {
 const shownRows = 200;
 
 /** Returns a row for each server that syncs to NetBox, with its clusters and their differences as children. */
-export function netboxRows(pictures: readonly NetBoxPicture[], words: NetBoxWords): ListRow[] {
-  return pictures.map((picture) => serverRow(picture, words));
+export function netboxRows(snapshots: readonly NetBoxSnapshot[], words: NetBoxWords): ListRow[] {
+  return snapshots.map((snapshot) => serverRow(snapshot, words));
 }
 
 /**
@@ -45,14 +45,14 @@ export function targetOfRow(
 }
 
 /** Returns the host of the NetBox URL, including the port if it has one. */
-export function hostOf({ state }: NetBoxPicture): string {
+export function hostOf({ state }: NetBoxSnapshot): string {
   return plainText(state.url.replace(/^https?:\/\//i, '').replace(/\/.*$/s, ''), 80);
 }
 
-function serverRow(picture: NetBoxPicture, words: NetBoxWords): ListRow {
-  const { connectionId, connectionName, difference } = picture;
-  const status = netboxStatus(picture);
-  const host = hostOf(picture);
+function serverRow(snapshot: NetBoxSnapshot, words: NetBoxWords): ListRow {
+  const { connectionId, connectionName, difference } = snapshot;
+  const status = netboxStatus(snapshot);
+  const host = hostOf(snapshot);
   const clusters = difference === null ? [] : driftByCluster(difference, words.clustersOf(connectionId));
   return {
     id: `netbox/${connectionId}`,
@@ -66,15 +66,15 @@ function serverRow(picture: NetBoxPicture, words: NetBoxWords): ListRow {
     }),
     tooltip: `${status.explanation}${status.nextStep === null ? '' : ` ${status.nextStep}`}`,
     contextValue: 'netbox+server',
-    children: clusters.map((drift) => clusterRow(picture, drift, words)),
+    children: clusters.map((drift) => clusterRow(snapshot, drift, words)),
     isOpen: true,
     open: openPage(connectionId),
   };
 }
 
 /** Returns the overall sync state for one server. Errors and running operations take precedence over the last comparison. */
-export function netboxStatus(picture: NetBoxPicture): StateView {
-  const { state, difference, comparedAtMs, isComparing, failure } = picture;
+export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
+  const { state, difference, comparedAtMs, isComparing, failure } = snapshot;
   if (failure !== null)
     return stateView(
       netboxViewMessages.unavailable,
@@ -169,7 +169,7 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
   return stateView(netboxViewMessages.inSync, 'ok', 'pass', netboxViewMessages.inSyncExplanation());
 }
 
-function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words: NetBoxWords): ListRow {
+function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, words: NetBoxWords): ListRow {
   const { cluster, entries, questions, orphans: gone } = drift;
   const count = driftCount(drift);
   const name = plainText(words.labelOf(connectionId, `cluster:${cluster}`), 60);

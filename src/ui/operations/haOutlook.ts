@@ -1,10 +1,10 @@
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/checks/afterChange.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { findingState } from '../checks/findingWords.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
@@ -30,18 +30,18 @@ export interface Outlook {
 
 /** Predicts which guests a change will move, and which findings it will cause or resolve. */
 export function outlookOf(model: FleetModel, clusterId: string, change: HaChange, nowMs: number): Outlook {
-  const picture = pictureOf(model, clusterId);
+  const snapshot = clusterSnapshotOf(model, clusterId);
   const entry = model.clusterEntry(clusterId);
-  if (picture === null || entry === undefined)
+  if (snapshot === null || entry === undefined)
     return { lines: [haImpactMessages.predictionUnavailable()], isQuiet: false };
   const outlook = afterChange(
     {
-      picture,
+      snapshot,
       notCurrent: model.lastKnown(clusterId),
       nowMs: nowMs - model.clockOffsetMs(entry.connection.id),
       disarmedLimitMs: Number.POSITIVE_INFINITY,
     },
-    changed(picture, change),
+    changed(snapshot, change),
   );
   return {
     lines: wordOutlook(outlook, entry.record.fencing.state === 'disarmed'),
@@ -49,7 +49,7 @@ export function outlookOf(model: FleetModel, clusterId: string, change: HaChange
   };
 }
 
-function changed(picture: ClusterPicture, { rule, group, resources }: HaChange): ClusterPicture {
+function changed(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange): ClusterSnapshot {
   const replaced = <T extends { readonly name: string }>(
     list: readonly T[],
     by: { readonly name: string; readonly record: T | null } | undefined,
@@ -58,13 +58,13 @@ function changed(picture: ClusterPicture, { rule, group, resources }: HaChange):
       ? list
       : [...list.filter(({ name }) => name !== by.name), ...(by.record === null ? [] : [by.record])];
   return {
-    ...picture,
-    rules: replaced(picture.rules, rule),
-    groups: replaced(picture.groups, group),
+    ...snapshot,
+    rules: replaced(snapshot.rules, rule),
+    groups: replaced(snapshot.groups, group),
     resources:
       resources === undefined
-        ? picture.resources
-        : [...picture.resources.filter(({ sid }) => !resources.some((one) => one.sid === sid)), ...resources],
+        ? snapshot.resources
+        : [...snapshot.resources.filter(({ sid }) => !resources.some((one) => one.sid === sid)), ...resources],
   };
 }
 

@@ -1,6 +1,6 @@
 import type { NodeVerb } from '../../contract/operate/nodeVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { wantedWord } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
@@ -57,18 +57,18 @@ function quorumOutlook(
   clusterId: string,
   node: string,
 ): { readonly holds: boolean | null; readonly text: string } | null {
-  const picture = pictureOf(model, clusterId);
-  if (picture?.cluster.mode === 'standalone') return null;
-  if (picture?.cluster.quorum.state === 'notQuorate')
+  const snapshot = clusterSnapshotOf(model, clusterId);
+  if (snapshot?.cluster.mode === 'standalone') return null;
+  if (snapshot?.cluster.quorum.state === 'notQuorate')
     return { holds: false, text: nodeImpactMessages.noQuorumNow() };
   const offlineNodes = new Set([node]);
-  const isCurrent = picture !== null && model.lastKnown(clusterId) === null;
+  const isCurrent = snapshot !== null && model.lastKnown(clusterId) === null;
   const { holds, votesAfter, neededVotes } = isCurrent
-    ? quorumAfter(picture, offlineNodes)
+    ? quorumAfter(snapshot, offlineNodes)
     : { holds: null, votesAfter: null, neededVotes: null };
   if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
   if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
-  const resets = picture === null ? [] : [...quorumLoss(picture, offlineNodes).resets].map((name) => nameText(name));
+  const resets = snapshot === null ? [] : [...quorumLoss(snapshot, offlineNodes).resets].map((name) => nameText(name));
   const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
   return {
     holds,

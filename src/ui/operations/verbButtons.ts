@@ -4,7 +4,7 @@ import { declarationOf, guestVerbNames } from '../../contract/operate/guest/gues
 import type { ActionButton } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
 import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
   type GuestPlace,
@@ -23,9 +23,9 @@ export function guestButtons(
   id: string,
   guest: Guest,
   place: GuestPlace,
-  picture: DeskPicture | undefined,
+  snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
-  const refusal = operateRefusal(picture, guest.cluster);
+  const refusal = operateRefusal(snapshot, guest.cluster);
   // Show either Start or Resume, never both.
   const isHeld = guestRefusal('start', guest) !== null && guestRefusal('resume', guest) === null;
   const absent = isHeld ? 'start' : 'resume';
@@ -34,7 +34,7 @@ export function guestButtons(
     const isKnown = guest.kind !== 'lxc' || notForContainers === undefined;
     return hasButton === true && isKnown && verb !== absent;
   });
-  const buttons = verbs.map((verb) => guestButton(verb, id, guest, place, picture));
+  const buttons = verbs.map((verb) => guestButton(verb, id, guest, place, snapshot));
   return [...buttons, ...remedyOf(refusal, id)];
 }
 
@@ -44,9 +44,9 @@ export function guestButton(
   id: string,
   guest: Guest,
   place: GuestPlace,
-  picture: DeskPicture | undefined,
+  snapshot: ChangesSnapshot | undefined,
 ): ActionButton {
-  return verbButton(verb, [id], guestOff(verb, guest, place, picture)?.sentence ?? null);
+  return verbButton(verb, [id], guestOff(verb, guest, place, snapshot)?.sentence ?? null);
 }
 
 function remedyOf(refusal: OperateRefusal | null, id: string): ActionButton[] {
@@ -61,17 +61,17 @@ export function guestHaButtons(
   guest: Guest,
   resource: HaResource | undefined,
   place: GuestPlace,
-  picture: DeskPicture | undefined,
+  snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
   // The button that enables writes is on the guest card, so it is not repeated here.
-  const refusal = whyHaIsOff(guest.cluster, place, picture);
+  const refusal = whyHaIsOff(guest.cluster, place, snapshot);
   const verbs = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
     (verb) => (verb === 'add_to_ha') === (guest.haManaged === 'notManaged'),
   );
   const sentence = refusal?.sentence ?? null;
   const buttons = [
     ...(resource?.state === 'error' ? [recoverButton([id], sentence)] : []),
-    ...verbs.map((verb) => guestButton(verb, id, guest, place, picture)),
+    ...verbs.map((verb) => guestButton(verb, id, guest, place, snapshot)),
   ];
   return refusal?.remedy === 'turnOnWrites'
     ? buttons.map((button) => ({ ...button, isOffSaid: true }))
@@ -81,11 +81,11 @@ export function guestHaButtons(
 /** Returns the buttons for a cluster's HA stack. A standalone node has none. */
 export function haStackButtons(
   { id, record }: Pick<ClusterEntry, 'id' | 'record'>,
-  picture: DeskPicture | undefined,
+  snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
   const { key, mode, fencing, placementModel } = record;
   if (mode !== 'cluster') return [];
-  const refusal = whyHaIsOff(key, record, picture);
+  const refusal = whyHaIsOff(key, record, snapshot);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
   const verbs = [
@@ -101,7 +101,7 @@ export function haStackButtons(
 function whyHaIsOff(
   key: string,
   cluster: Parameters<typeof haRefusal>[0],
-  picture: DeskPicture | undefined,
+  snapshot: ChangesSnapshot | undefined,
 ): OperateRefusal | null {
-  return operateRefusal(picture, key, 'manage_ha') ?? haRefusal(cluster);
+  return operateRefusal(snapshot, key, 'manage_ha') ?? haRefusal(cluster);
 }

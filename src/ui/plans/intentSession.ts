@@ -292,7 +292,7 @@ export class IntentSession implements Disposable {
         const offset = this.offsetOf(index);
         return offset === null ? null : this.lineAt(offset);
       },
-      run: this.#follower?.picture() ?? null,
+      run: this.#follower?.snapshot() ?? null,
       requests,
     });
   }

@@ -38,7 +38,7 @@ export interface PlanSources {
 }
 
 /** Provides the approval requests that a run has created. */
-export type RequestSource = Pick<ChangesPoller, 'picture' | 'watch' | 'onDidChange'>;
+export type RequestSource = Pick<ChangesPoller, 'snapshot' | 'watch' | 'onDidChange'>;
 
 /** Identifies a run whose document may not be open in this window. */
 export interface RunAddress {
@@ -132,7 +132,7 @@ class PlanPage implements ConsolePage {
 
   #requests(): KnownRequests | null {
     const { connectionId } = this.#subject.place();
-    return connectionId === undefined ? null : (this.#poller.picture(connectionId) ?? null);
+    return connectionId === undefined ? null : (this.#poller.snapshot(connectionId) ?? null);
   }
 
   async handle(input: PageInput): Promise<void> {
@@ -237,7 +237,7 @@ function runAlone(
         fault: null,
         expiresAtMs: null,
         lineOf: () => null,
-        run: follower?.picture() ?? {
+        run: follower?.snapshot() ?? {
           uuid: runUuid,
           run: null,
           trouble,

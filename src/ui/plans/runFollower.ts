@@ -4,7 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import type { RunPicture } from './runSection.ts';
+import type { RunSnapshot } from './runSection.ts';
 
 /** Keeps the state of a run up to date from the server's event stream. */
 
@@ -57,7 +57,7 @@ export class RunFollower implements Disposable {
     return this.#run;
   }
 
-  picture(): RunPicture {
+  snapshot(): RunSnapshot {
     const { uuid, cluster, clockOffsetMs } = this.#options;
     return {
       uuid,

@@ -15,7 +15,7 @@ import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 /** Builds the run section of the plan page, the summary of a run's result, and its Markdown report. */
 
 /** The last known state of a run that is being followed. */
-export interface RunPicture {
+export interface RunSnapshot {
   readonly uuid: string;
   /** `null` until the server reports the run. */
   readonly run: IntentRun | null;
@@ -34,13 +34,13 @@ export interface RunPicture {
  *
  * @param known the server's approval requests, which track the run's deletions
  */
-export function runSection(picture: RunPicture, known: KnownRequests | null): RunSection {
-  const { run } = picture;
-  const short = shortId(picture.uuid) ?? '';
+export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): RunSection {
+  const { run } = snapshot;
+  const short = shortId(snapshot.uuid) ?? '';
   const items = run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const over = run?.state === 'done';
-  const begunMs = consoleMs(picture, run?.created_at ?? null);
+  const begunMs = consoleMs(snapshot, run?.created_at ?? null);
   const title = [
     planPageMessages.runId({ id: short }),
     run?.actor == null ? null : planPageMessages.startedBy({ user: plainText(run.actor, 60) }),
@@ -51,7 +51,7 @@ export function runSection(picture: RunPicture, known: KnownRequests | null): Ru
   return {
     name: short,
     title,
-    state: standing(picture, begunMs),
+    state: standing(snapshot, begunMs),
     done: ended,
     total: items.length,
     end: over && run !== null ? runSentence(run) : null,
@@ -59,13 +59,13 @@ export function runSection(picture: RunPicture, known: KnownRequests | null): Ru
       ? null
       : {
           label: planPageMessages.cancelRemaining(),
-          off: picture.cancelling
+          off: snapshot.cancelling
             ? planPageMessages.canceling()
             : items.some(({ status }) => status === 'queued') || run === null
               ? null
               : planPageMessages.nothingToCancel(),
         },
-    report: runReport(picture, known),
+    report: runReport(snapshot, known),
   };
 }
 
@@ -112,10 +112,10 @@ function overallResultText({ overall, results }: IntentRun): string {
 }
 
 /** Returns the result of an item for its row. */
-export function rowRun(item: RunItem, picture: RunPicture, known: KnownRequests | null): PlanRowRun {
-  const { state, message, upid } = itemStanding(item, known, consoleMs(picture, item.started_at));
+export function rowRun(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
+  const { state, message, upid } = itemStanding(item, known, consoleMs(snapshot, item.started_at));
   return {
-    state: picture.trouble !== null && !isItemEnded(item) ? lastKnownState(state) : timed(state, item),
+    state: snapshot.trouble !== null && !isItemEnded(item) ? lastKnownState(state) : timed(state, item),
     message: message === null ? '' : plainText(message),
     ratio: item.status === 'running' ? item.progress : null,
     upid,
@@ -124,7 +124,7 @@ export function rowRun(item: RunItem, picture: RunPicture, known: KnownRequests 
 }
 
 /** Builds the row for an item of a run whose plan is not available. */
-export function rowOfItem(item: RunItem, picture: RunPicture, known: KnownRequests | null): PlanRow {
+export function rowOfItem(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRow {
   return {
     index: item.index,
     label: changeLabel(item),
@@ -135,15 +135,15 @@ export function rowOfItem(item: RunItem, picture: RunPicture, known: KnownReques
     notes: [],
     line: null,
     diff: false,
-    run: rowRun(item, picture, known),
+    run: rowRun(item, snapshot, known),
   };
 }
 
-function standing(picture: RunPicture, begunMs: number | null): StateView {
-  const { run } = picture;
-  if (run === null) return notReportedState(picture.trouble ?? planPageMessages.runNotReported());
+function standing(snapshot: RunSnapshot, begunMs: number | null): StateView {
+  const { run } = snapshot;
+  if (run === null) return notReportedState(snapshot.trouble ?? planPageMessages.runNotReported());
   const state = runState(run, begunMs);
-  return picture.trouble !== null && run.state !== 'done' ? lastKnownState(state) : state;
+  return snapshot.trouble !== null && run.state !== 'done' ? lastKnownState(state) : state;
 }
 
 /** Adds the duration to the label of a successful item. */
@@ -164,15 +164,15 @@ function withPeriod(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
-function consoleMs({ clockOffsetMs }: RunPicture, serverS: number | null): number | null {
+function consoleMs({ clockOffsetMs }: RunSnapshot, serverS: number | null): number | null {
   return serverS === null ? null : serverS * 1000 + clockOffsetMs;
 }
 
 /** Formats the whole run as Markdown. */
-function runReport(picture: RunPicture, known: KnownRequests | null): string {
-  const { run } = picture;
+function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
+  const { run } = snapshot;
   if (run === null)
-    return `${planPageMessages.reportEmpty({ id: picture.uuid, cluster: picture.cluster })}\n`;
+    return `${planPageMessages.reportEmpty({ id: snapshot.uuid, cluster: snapshot.cluster })}\n`;
   const time =
     run.created_at === null ? planPageMessages.unknownTime() : new Date(run.created_at * 1000).toISOString();
   const user = plainText(run.actor ?? planPageMessages.unknownUser(), 60);
@@ -184,7 +184,7 @@ function runReport(picture: RunPicture, known: KnownRequests | null): string {
     planPageMessages.taskColumn(),
   ];
   const lines = [
-    planPageMessages.reportHeader({ id: picture.uuid, cluster: plainText(picture.cluster, 60), user, time }),
+    planPageMessages.reportHeader({ id: snapshot.uuid, cluster: plainText(snapshot.cluster, 60), user, time }),
     '',
     run.state === 'done' ? runSentence(run) : stateText(runState(run), 0),
     '',

@@ -20,7 +20,7 @@ import type { ApplyBlockerCode, ApplyRefusal } from './planGate.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
-import { type RunPicture, rowOfItem, rowRun, runSection } from './runSection.ts';
+import { type RunSnapshot, rowOfItem, rowRun, runSection } from './runSection.ts';
 
 /** Builds the view model of a plan and its run. */
 
@@ -43,7 +43,7 @@ export interface PlanFacts {
   readonly expiresAtMs: number | null;
   /** Returns the one-based line number for an index of the plan. */
   readonly lineOf: (index: number) => number | null;
-  readonly run: RunPicture | null;
+  readonly run: RunSnapshot | null;
   /** The approval requests of the run's server; `null` until they are loaded. */
   readonly requests: KnownRequests | null;
 }
@@ -139,7 +139,7 @@ function groupOf(verdict: PlanVerdict): (typeof groupOrder)[number] {
 }
 
 /** The rows of a run keep the plan's order, so that they do not move while the run progresses. */
-function runGroups(input: PlanFacts, run: RunPicture): PlanGroup[] {
+function runGroups(input: PlanFacts, run: RunSnapshot): PlanGroup[] {
   const items = run.run?.results ?? [];
   const byIndex = new Map(items.map((item) => [item.index, item]));
   const verdicts = input.plan?.verdicts ?? [];

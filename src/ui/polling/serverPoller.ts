@@ -20,12 +20,12 @@ export interface ServerPollerOptions<Server extends PolledServer> {
 /** Polls the same data from every server. The last result is kept, with the reason why it is stale. */
 export abstract class ServerPoller<
   Server extends PolledServer,
-  Picture extends { readonly failure: string | null },
+  Snapshot extends { readonly failure: string | null },
 > implements Disposable
 {
   protected readonly clock: Clock;
   /** The last snapshot of each server, by connection id. */
-  protected readonly known = new Map<string, Picture>();
+  protected readonly known = new Map<string, Snapshot>();
   protected readonly reading: Poller;
   readonly #connections: ServerPollerOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
@@ -43,11 +43,11 @@ export abstract class ServerPoller<
     });
   }
 
-  get pictures(): readonly Picture[] {
+  get snapshots(): readonly Snapshot[] {
     return [...this.known.values()];
   }
 
-  picture(connectionId: string): Picture | undefined {
+  snapshot(connectionId: string): Snapshot | undefined {
     return this.known.get(connectionId);
   }
 

@@ -2,7 +2,7 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
@@ -25,19 +25,19 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
  * @param name the display name of the cluster.
  */
 export function failureAnswer(
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   name: string,
   lost: readonly string[],
 ): PredictionReport {
-  const foreseen = whatIf(picture, lost);
-  const down = downRows(foreseen, picture);
-  const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), down);
-  const nodes = [...picture.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const foreseen = whatIf(snapshot, lost);
+  const down = downRows(foreseen, snapshot);
+  const cells = cellsByNode(snapshot, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), down);
+  const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(lost, plainText(name, 60)),
     verdict: verdictText(foreseen),
     reasons: foreseen.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
-    columns: nodes.map(({ name: node }) => columnOf(node, picture, foreseen, cells.get(node))),
+    columns: nodes.map(({ name: node }) => columnOf(node, snapshot, foreseen, cells.get(node))),
     outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...down]),
     timeline: foreseen.timeline.map(({ atS, text }) =>
       atS === 0
@@ -83,7 +83,7 @@ function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): strin
 
 function columnOf(
   node: string,
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   foreseen: WhatIf,
   cells: NodeCells | undefined,
 ): NodeColumn {
@@ -107,7 +107,7 @@ function columnOf(
             'error',
             predictionPageMessages.nodeSelfFencesExplanation(),
           )
-        : targetState(node, picture, target),
+        : targetState(node, snapshot, target),
     before: cells?.before ?? [],
     after: cells?.after ?? [],
     load: loadText(target),
@@ -115,7 +115,7 @@ function columnOf(
 }
 
 /** Returns the rows for guests on failed nodes that HA does not manage. */
-function downRows({ unmanaged }: WhatIf, { resources }: ClusterPicture): GuestOutcome[] {
+function downRows({ unmanaged }: WhatIf, { resources }: ClusterSnapshot): GuestOutcome[] {
   // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {

@@ -1,7 +1,7 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { pictureNow } from '../../domain/prediction/pictureOf.ts';
+import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
@@ -26,10 +26,10 @@ const offlineNodeFormats: typeof onlineNodeFormats = {
  * predictions are marked as such.
  */
 export function failoverOutlook(model: FleetModel, clusterId: string | null, resource: HaResource): string {
-  const picture = clusterId === null ? null : pictureNow(model, clusterId);
+  const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
-  if (picture === null || node === null) return placementViewMessages.failoverUnknown();
-  const foreseen = whatIf(picture, [node]);
+  if (snapshot === null || node === null) return placementViewMessages.failoverUnknown();
+  const foreseen = whatIf(snapshot, [node]);
   const predicted = foreseen.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const why = plainText(predicted?.why ?? '', 200);

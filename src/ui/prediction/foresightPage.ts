@@ -4,7 +4,7 @@ import type { PageInput } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { pictureNow } from '../../domain/prediction/pictureOf.ts';
+import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, ownButton, section, text } from '../pages/blocks.ts';
@@ -68,14 +68,14 @@ class PredictionPage extends BasePage implements ConsolePage {
   build(): PageContent {
     const { clusterId, nodes, mode } = this.#question;
     const { model } = this.#surroundings;
-    const picture = pictureNow(model, clusterId);
+    const snapshot = snapshotForPrediction(model, clusterId);
     const entry = model.clusterEntry(clusterId);
-    if (picture === null || entry === undefined) return unknownCluster(mode);
+    if (snapshot === null || entry === undefined) return unknownCluster(mode);
     const name = clusterDisplayName(model, entry);
     const answer =
       mode === 'maintenance'
-        ? maintenanceAnswer(picture, name, nodes[0] ?? '')
-        : failureAnswer(picture, name, nodes);
+        ? maintenanceAnswer(snapshot, name, nodes[0] ?? '')
+        : failureAnswer(snapshot, name, nodes);
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     return predictionContent(this.#question, answer, freshness);

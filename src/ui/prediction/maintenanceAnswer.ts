@@ -2,7 +2,7 @@ import { compareNatural, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { drainSentence } from './drainWords.ts';
@@ -24,11 +24,11 @@ import { predictionPageMessages } from './predictionPageMessages.ts';
  *
  * @param name the display name of the cluster.
  */
-export function maintenanceAnswer(picture: ClusterPicture, name: string, node: string): PredictionReport {
-  const foreseen = maintenanceReadiness(picture, node);
+export function maintenanceAnswer(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
+  const foreseen = maintenanceReadiness(snapshot, node);
   const staying = stayingRows(foreseen);
-  const cells = cellsByNode(picture, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), staying);
-  const names = picture.nodes.map((member) => member.name).sort(compareNatural);
+  const cells = cellsByNode(snapshot, new Map(foreseen.resources.map((predicted) => [predicted.sid, predicted])), staying);
+  const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
   return {
     subtitle: predictionPageMessages.maintenanceSubtitle({
       node: plainText(node, 60),
@@ -36,7 +36,7 @@ export function maintenanceAnswer(picture: ClusterPicture, name: string, node: s
     }),
     verdict: maintenanceVerdict(foreseen),
     reasons: foreseen.reasons.map((reason) => plainText(reason, 300)),
-    columns: names.map((member) => columnOf(member, picture, foreseen, cells.get(member))),
+    columns: names.map((member) => columnOf(member, snapshot, foreseen, cells.get(member))),
     outcomes: worstFirst([...foreseen.resources.map(outcomeRow), ...staying]),
     timeline: [],
     notes: [...foreseen.unknowns, ...foreseen.brokenRules].map((text) => plainText(text, 200)),
@@ -106,7 +106,7 @@ function votesSentence({
 
 function columnOf(
   node: string,
-  picture: ClusterPicture,
+  snapshot: ClusterSnapshot,
   foreseen: MaintenanceReadiness,
   cells: NodeCells = { before: [], after: [] },
 ): NodeColumn {
@@ -115,7 +115,7 @@ function columnOf(
   return {
     node,
     isLost: isLeaving,
-    state: isLeaving ? leavingState(foreseen.drain) : targetState(node, picture, target),
+    state: isLeaving ? leavingState(foreseen.drain) : targetState(node, snapshot, target),
     ...cells,
     load: loadText(target),
   };

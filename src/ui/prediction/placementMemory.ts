@@ -1,6 +1,6 @@
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { decidingFields } from '../../domain/prediction/decidingRecords.ts';
-import { pictureNow } from '../../domain/prediction/pictureOf.ts';
+import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
 import { placementPart } from './placementPart.ts';
 import type { PlacementPart } from './placementWords.ts';
 
@@ -21,9 +21,9 @@ export class PlacementMemory {
   /** Returns the placement explanation of a resource, or `null` if the cluster is unknown. */
   explain(clusterId: string, sid: string): PlacementPart | null {
     if (this.#known?.sid === sid && this.#known.clusterId === clusterId) return this.#known.part;
-    const picture = pictureNow(this.#model, clusterId);
-    if (picture === null) return null;
-    const part = placementPart(picture, sid);
+    const snapshot = snapshotForPrediction(this.#model, clusterId);
+    if (snapshot === null) return null;
+    const part = placementPart(snapshot, sid);
     this.#known = { clusterId, sid, basis: basisOf(this.#model, clusterId, sid), part };
     return part;
   }

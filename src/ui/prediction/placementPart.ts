@@ -7,7 +7,7 @@ import type {
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { schedulerWords } from '../haStatus/haCards.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -15,8 +15,8 @@ import { placementViewMessages } from './placementViewMessages.ts';
 import type { PlacementPart } from './placementWords.ts';
 
 /** Explains why an HA resource is on its current node, formatted for the guest page. */
-export function placementPart(picture: ClusterPicture, sid: string): PlacementPart {
-  const foreseen = explainPlacement(picture, sid);
+export function placementPart(snapshot: ClusterSnapshot, sid: string): PlacementPart {
+  const foreseen = explainPlacement(snapshot, sid);
   return {
     answer: sentence(foreseen.answer),
     movement: movementState(foreseen),

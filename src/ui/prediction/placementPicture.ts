@@ -3,7 +3,7 @@ import { compareNatural, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestCell, GuestOutcome, NodeColumn } from './foresightAnswer.ts';
@@ -68,7 +68,7 @@ export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
  * @param down guests that stop with their node because HA does not recover them, including ignored HA resources.
  */
 export function cellsByNode(
-  { resources }: ClusterPicture,
+  { resources }: ClusterSnapshot,
   outcomes: ReadonlyMap<string, ResourceOutcome>,
   down: readonly GuestOutcome[] = [],
 ): ReadonlyMap<string, NodeCells> {
@@ -158,7 +158,7 @@ export function loadText(target: TargetNode | undefined): string {
 /** Returns the state of a remaining node: whether it is available, and whether the guests that it receives fit. */
 export function targetState(
   name: string,
-  { nodes }: ClusterPicture,
+  { nodes }: ClusterSnapshot,
   target: TargetNode | undefined,
 ): StateView {
   const node = nodes.find((candidate) => candidate.name === name);

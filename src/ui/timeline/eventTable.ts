@@ -11,7 +11,7 @@ import type { RowContext } from './eventRows.ts';
 import { toStories } from './stories.ts';
 import { storyRows } from './storyRows.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
-import type { FeedEvent, FeedPicture } from './timelineFeed.ts';
+import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
 /** Builds the event table of the timeline page. */
@@ -29,25 +29,25 @@ const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), 
 export interface TimelineFacts {
   readonly model: FleetModel;
   readonly choice: TimelineChoice;
-  readonly picture: FeedPicture;
+  readonly snapshot: FeedSnapshot;
   readonly nowMs: number;
 }
 
 /** Returns the table of the loaded events that match the filter. */
-export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): TableModel {
+export function eventTable({ model, choice, snapshot, nowMs }: TimelineFacts): TableModel {
   const entries = chosenClusters(model, choice);
   const isAlone = choice.cluster !== everyCluster;
   const byKey = new Map(
     entries.map((entry) => [`${entry.connection.id}.${entry.record.key}`, entry] as const),
   );
   const isEveryKind = choice.kinds.length === fleetEventKinds.length;
-  const shown = picture.events.filter(
+  const shown = snapshot.events.filter(
     ({ connectionId, event }) =>
       byKey.has(`${connectionId}.${event.cluster}`) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
       (event.kind === 'unknown' ? isEveryKind : choice.kinds.includes(event.kind)),
   );
-  const wasRequested = requestedStops(picture.events, nowMs);
+  const wasRequested = requestedStops(snapshot.events, nowMs);
   /** If the token cannot see all tasks, a hidden task may have requested the stop. */
   const isUnasked = (fed: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     fed.event.kind === 'guest' &&
@@ -55,7 +55,7 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     fed.event.from !== null &&
     (entry === undefined || missingRightFor(entry.record, 'tasks') === null) &&
     !wasRequested(fed);
-  const formerName = formerNames(picture.events);
+  const formerName = formerNames(snapshot.events);
   const menus = new Map<string, string>();
   /** Cached, because many events refer to the same record. */
   const unfitOf = (about: string): string => {
@@ -88,8 +88,8 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     title: timelinePageMessages.eventsTitle(),
     columns: isAlone ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: picture.isReading ? timelinePageMessages.loading() : none,
-    notice: picture.hasMore ? timelinePageMessages.olderNotLoaded() : null,
+    empty: snapshot.isReading ? timelinePageMessages.loading() : none,
+    notice: snapshot.hasMore ? timelinePageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [
       { key: 'day', label: timelinePageMessages.groupByDay() },

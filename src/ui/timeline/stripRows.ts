@@ -8,7 +8,7 @@ import { currentState } from './currentLanes.ts';
 import { subjectText } from './eventRows.ts';
 import { guestPieces } from './guestPieces.ts';
 import { blindSpans, subjectIntervals, type Piece, type Span, spansIn, stripText, toSegments } from './strips.ts';
-import type { FeedPicture } from './timelineFeed.ts';
+import type { FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
 /** Builds the strips of the timeline page: horizontal bars that show each subject's state over time. */
@@ -21,7 +21,7 @@ export interface StripRowsInput {
   readonly entries: readonly ClusterEntry[];
   /** The guest that the page is filtered to. */
   readonly vmid: number | null;
-  readonly picture: FeedPicture;
+  readonly snapshot: FeedSnapshot;
   readonly window: Span;
   /** Returns a cluster's name, which prefixes the labels when several clusters are shown. */
   readonly nameOf: (entry: ClusterEntry) => string;
@@ -42,10 +42,10 @@ export function stripRows(input: StripRowsInput): {
 }
 
 function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
-  const { model, picture, window, vmid } = input;
+  const { model, snapshot, window, vmid } = input;
   const { connection, record } = entry;
   const bySubject = new Map<string, FleetEvent[]>();
-  for (const { connectionId, event } of picture.events) {
+  for (const { connectionId, event } of snapshot.events) {
     if (connectionId !== connection.id || event.cluster !== record.key) continue;
     const list = bySubject.get(event.subject) ?? [];
     bySubject.set(event.subject, list);
@@ -63,8 +63,8 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const completeFromMs = Math.min(
     window.toMs,
     Math.max(
-      picture.completeFromMs.get(connection.id) ?? Number.POSITIVE_INFINITY,
-      picture.recordedFromMs.get(`${connection.id}.${record.key}`) ?? Number.POSITIVE_INFINITY,
+      snapshot.completeFromMs.get(connection.id) ?? Number.POSITIVE_INFINITY,
+      snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? Number.POSITIVE_INFINITY,
     ),
   );
   const without = (subject: string, isIn: (state: string) => boolean): Span[] =>

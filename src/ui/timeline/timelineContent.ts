@@ -40,11 +40,11 @@ const rangeWords: Readonly<Record<TimelineRange, string>> = {
 
 /** Returns the page content: the filters, the state strips and the event table. */
 export function timelineContent(facts: TimelineFacts, events: TableSource): PageContent {
-  const { model, choice, picture, nowMs } = facts;
+  const { model, choice, snapshot, nowMs } = facts;
   const entries = chosenClusters(model, choice);
   const { window, recordedFromMs } = drawnSpan(facts, entries);
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
-  const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, picture, window, nameOf });
+  const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, snapshot, window, nameOf });
   const [only] = entries;
   const isAlone = choice.cluster !== everyCluster;
   const scope = isAlone
@@ -57,7 +57,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
     choice.guest === null
       ? timelinePageMessages.subtitle({ scope, range })
       : timelinePageMessages.subtitleForGuest({ scope, vmid: choice.guest, range });
-  const count = picture.events.length;
+  const count = snapshot.events.length;
   return {
     tab: timelinePageMessages.tab({ subtitle }),
     title: timelinePageMessages.title(),
@@ -69,7 +69,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
       ownButton('refresh', commonMessages.refresh()),
     ],
     banners: [...timelineAlarms(model, choice), ...bannersOf(facts, entries)],
-    summary: picture.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
+    summary: snapshot.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
       {
         id: 'kinds',
@@ -95,7 +95,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         notice === null ? null : text([{ quiet: notice }]),
       ),
       liveTable('events', JSON.stringify(choice), events),
-      ...(picture.hasMore
+      ...(snapshot.hasMore
         ? [
             {
               id: 'more',
@@ -103,7 +103,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
                 ownButton(
                   'more',
                   timelinePageMessages.loadOlder(),
-                  picture.isReading ? timelinePageMessages.loading() : null,
+                  snapshot.isReading ? timelinePageMessages.loading() : null,
                 ),
               ),
             },
@@ -121,13 +121,13 @@ const shortestSpanMs = 2 * 60_000;
  * against the edge.
  */
 function drawnSpan(
-  { choice, picture, nowMs }: TimelineFacts,
+  { choice, snapshot, nowMs }: TimelineFacts,
   entries: readonly ClusterEntry[],
 ): { readonly window: Span; readonly recordedFromMs: number | null } {
   const fromMs = nowMs - rangeMs[choice.range];
   const firstMs = Math.min(
     ...entries.flatMap(
-      ({ connection, record }) => picture.recordedFromMs.get(`${connection.id}.${record.key}`) ?? [],
+      ({ connection, record }) => snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? [],
     ),
   );
   return Number.isFinite(firstMs) && firstMs > fromMs
@@ -171,11 +171,11 @@ function rangeChoice({ range }: TimelineChoice): ChoicesBlock {
 
 /** Returns the guests that have events, sorted by VMID. */
 function guestsOf(
-  { model, picture }: TimelineFacts,
+  { model, snapshot }: TimelineFacts,
   entries: readonly ClusterEntry[],
 ): { readonly value: string; readonly label: string }[] {
   const names = new Map<number, string | null>();
-  for (const { event } of picture.events)
+  for (const { event } of snapshot.events)
     if (event.vmid !== null) names.set(event.vmid, event.name ?? names.get(event.vmid) ?? null);
   const [only] = entries;
   return [...names]
@@ -195,10 +195,10 @@ export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineCh
   }));
 }
 
-function bannersOf({ model, picture }: TimelineFacts, entries: readonly ClusterEntry[]): readonly Banner[] {
+function bannersOf({ model, snapshot }: TimelineFacts, entries: readonly ClusterEntry[]): readonly Banner[] {
   const connections = new Set(entries.map(({ connection }) => connection.id));
   const nameOf = (id: string): string => nameText(model.connection(id)?.name ?? id);
-  const failures = [...picture.errors].map(([connectionId, error]): Banner => {
+  const failures = [...snapshot.errors].map(([connectionId, error]): Banner => {
     const name = nameOf(connectionId);
     const id = `timeline:${connectionId}`;
     if (error.code === 'notOffered')
@@ -224,7 +224,7 @@ function bannersOf({ model, picture }: TimelineFacts, entries: readonly ClusterE
       sinceMs: null,
     };
   });
-  const notices = [...picture.notices].map(
+  const notices = [...snapshot.notices].map(
     ([connectionId, notice]): Banner => ({
       id: `notice:${connectionId}`,
       tone: 'calm',

@@ -22,7 +22,7 @@ export interface FeedEvent {
   readonly event: FleetEvent;
 }
 
-export interface FeedPicture {
+export interface FeedSnapshot {
   /** Oldest first. */
   readonly events: readonly FeedEvent[];
   /** For each connection, the time from which the loaded events are complete. */
@@ -83,7 +83,7 @@ export class TimelineFeed {
     });
   }
 
-  picture(): FeedPicture {
+  snapshot(): FeedSnapshot {
     const sinceMs = this.#sinceMs();
     const complete = new Map<string, number>();
     for (const { source, hasStarted, next, oldestMs } of this.#threads) {

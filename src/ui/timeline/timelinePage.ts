@@ -109,7 +109,7 @@ class TimelinePage extends BasePage implements ConsolePage {
 
   #facts(): TimelineFacts {
     const { model, clock } = this.#surroundings;
-    return { model, choice: this.#choice, picture: this.#feed.picture(), nowMs: clock.now() };
+    return { model, choice: this.#choice, snapshot: this.#feed.snapshot(), nowMs: clock.now() };
   }
 
   #choose(change: Partial<TimelineChoice>): void {

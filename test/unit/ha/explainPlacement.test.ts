@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../../src/ha/prediction/explainPlacement.ts';
 import { explanationMessages } from '../../../src/ha/prediction/explanationMessages.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
@@ -22,7 +22,7 @@ import { randomCluster } from './randomClusters.ts';
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 const homeRule = ruleLabel('home');
 const onPve3 = { sid: 'vm:103', node: 'pve3' };
-const explain = (fields: Partial<ClusterPicture> = {}, sid = 'vm:103') =>
+const explain = (fields: Partial<ClusterSnapshot> = {}, sid = 'vm:103') =>
   explainPlacement(pictureWith(fields), sid);
 const nodesAs = (name: string, fields: object) =>
   pictureWith().nodes.map((node) => (node.name === name ? { ...node, ...fields } : node));
@@ -370,7 +370,7 @@ describe('the placement explanation', () => {
   });
 
   it('reports an unknown movement if an input is missing', () => {
-    const cases: [string, Partial<ClusterPicture>, string][] = [
+    const cases: [string, Partial<ClusterSnapshot>, string][] = [
       ['priority', { rules: [prefer({ pve3: Number.NaN })] }, 'vm:103'],
       ['negative priority', { rules: [prefer({ pve3: -3 })] }, 'vm:103'],
       ['unknown node', { rules: [prefer({ pve9: 1 })] }, 'vm:103'],
@@ -430,7 +430,7 @@ describe('the placement explanation compared with the engine', () => {
       const back = play([...death, ...Array.from({ length: 12 }, () => []), [`power ${lost} on`]]);
       const waiting = new Set(sids.filter((sid) => (without.get(sid) ?? null) === null));
       const reported = picture(without);
-      const dead: ClusterPicture = {
+      const dead: ClusterSnapshot = {
         ...reported,
         nodes: reported.nodes.map((node) =>
           node.name === lost ? { ...node, online: false, haState: 'unknown' } : node,
@@ -460,7 +460,7 @@ describe('the placement explanation compared with the engine', () => {
       const drained = play(drain);
       const back = play([...drain, [], [], [], [], [`crm ${node} disable-node-maintenance`]]);
       const reported = picture(drained);
-      const maintained: ClusterPicture = {
+      const maintained: ClusterSnapshot = {
         ...reported,
         nodes: reported.nodes.map((member) =>
           member.name === node ? { ...member, haState: 'maintenance' } : member,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
@@ -12,7 +12,7 @@ import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
 
-const five = (fields: Partial<ClusterPicture> = {}): ClusterPicture =>
+const five = (fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot =>
   pictureWith({
     cluster: buildCluster('prod', { quorum: { votes: 5, neededVotes: 3 } }),
     nodes: ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
@@ -86,7 +86,7 @@ describe('maintenance readiness', () => {
   });
 
   it('is blocked by a local disk or device that prevents a migration', () => {
-    const tied = (ties: Partial<GuestTies> | null, fields: Partial<ClusterPicture> = {}) =>
+    const tied = (ties: Partial<GuestTies> | null, fields: Partial<ClusterSnapshot> = {}) =>
       maintenanceReadiness(
         five({
           guests: [
@@ -133,7 +133,7 @@ describe('maintenance readiness', () => {
 
   it('names the rule or group that keeps a resource on the node', () => {
     const only = { kind: 'nodeAffinity' as const, strict: true, resources: ['vm:103'] };
-    const cases: [Partial<ClusterPicture>, string][] = [
+    const cases: [Partial<ClusterSnapshot>, string][] = [
       [
         { rules: [rule('gpu', { ...only, nodes: [{ name: 'pve3', priority: 0 }] })] },
         predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' }),
@@ -241,7 +241,7 @@ describe('maintenance readiness', () => {
 
   it('predicts no moves without quorum, while HA is disarmed, or from an offline node', () => {
     const gone = five().nodes.map((node) => (node.name === 'pve3' ? { ...node, online: false } : node));
-    const cases: [Partial<ClusterPicture>, RegExp][] = [
+    const cases: [Partial<ClusterSnapshot>, RegExp][] = [
       [
         { cluster: buildCluster('prod', { quorum: { state: 'notQuorate' } }) },
         messagePattern(readinessMessages.noQuorumToMove),
@@ -305,7 +305,7 @@ describe('maintenance readiness', () => {
     const home = { kind: 'nodeAffinity' as const, resources: ['vm:103'] };
     const section = missingDataMessages.haRulesSection();
     const homeRule = checkMessages.ruleLabel({ name: 'home' });
-    const cases: [string, Partial<ClusterPicture>, RegExp][] = [
+    const cases: [string, Partial<ClusterSnapshot>, RegExp][] = [
       [
         'votes',
         { nodes: five().nodes.map((node) => ({ ...node, votes: null })) },
@@ -399,7 +399,7 @@ describe('drain progress', () => {
         ? { ...node, haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }), ...fields }
         : node,
     );
-  const progress = (fields: Partial<ClusterPicture>, node: object = {}) =>
+  const progress = (fields: Partial<ClusterSnapshot>, node: object = {}) =>
     maintenanceReadiness(five({ nodes: maintained(node), ...fields }), 'pve3').drain;
 
   it('counts the remaining, migrating and stuck resources', () => {

@@ -1,6 +1,6 @@
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildNode, buildResource, buildTies } from '../../support/fleetBuilders.ts';
 
 export const gib = 1024 ** 3;
@@ -58,7 +58,7 @@ export const service = (vmid: number, node: string, fields: object = {}) =>
   buildResource(vmid, { node, crmState: 'started', requestState: 'started', group: null, ...fields });
 
 /** Builds a snapshot of three nodes with one resource each. */
-export function pictureWith(fields: Partial<ClusterPicture> = {}): ClusterPicture {
+export function pictureWith(fields: Partial<ClusterSnapshot> = {}): ClusterSnapshot {
   return {
     cluster: buildCluster(),
     nodes: ['pve1', 'pve2', 'pve3'].map((name) =>

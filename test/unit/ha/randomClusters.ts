@@ -1,6 +1,6 @@
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { byCodeUnit } from '../../../src/ha/haRecords.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
@@ -15,7 +15,7 @@ export interface RandomCluster {
   /** Returns each service's node after the engine has run these commands. */
   play(commands: readonly (readonly string[])[]): Map<string, string | null>;
   /** Returns a snapshot with the services on the given nodes. */
-  picture(places: ReadonlyMap<string, string | null>): ClusterPicture;
+  picture(places: ReadonlyMap<string, string | null>): ClusterSnapshot;
   /** Returns a random integer below the limit. */
   pick(limit: number): number;
 }

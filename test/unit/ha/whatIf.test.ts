@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
@@ -438,14 +438,14 @@ describe('the node failure prediction', () => {
 
   it('predicts no target that depends on unreadable data', () => {
     const home = { kind: 'nodeAffinity' as const, resources: ['vm:103'] };
-    const cases: [Partial<ClusterPicture>, RegExp][] = [
+    const cases: [Partial<ClusterSnapshot>, RegExp][] = [
       ...[
         { nodes: [{ name: 'pve1', priority: null }] },
         { nodes: [{ name: 'pve1', priority: 0 }], strict: null },
         { nodes: [{ name: 'pve1', priority: 0 }], affinity: 'unknown' as const },
         { kind: 'unknown' as const },
         { nodes: [] },
-      ].map((fields): [Partial<ClusterPicture>, RegExp] => [
+      ].map((fields): [Partial<ClusterSnapshot>, RegExp] => [
         { rules: [rule('home', { ...home, ...fields })] },
         messagePattern(predictionMessages.ruleNotUnderstood),
       ]),
@@ -484,7 +484,7 @@ describe('the node failure prediction', () => {
   });
 
   it('names every missing input and is then not exact', () => {
-    const cases: [string, Partial<ClusterPicture>, RegExp][] = [
+    const cases: [string, Partial<ClusterSnapshot>, RegExp][] = [
       [
         'votes',
         { nodes: pictureWith().nodes.map((node) => ({ ...node, votes: null })) },
@@ -559,7 +559,7 @@ describe('the prediction with the static load scheduler', () => {
 
   it('reports missing sizes and the fallback that is used', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
-    const doubts = (fields: Partial<ClusterPicture>): string => {
+    const doubts = (fields: Partial<ClusterSnapshot>): string => {
       const reported = whatIf(pictureWith({ cluster, ...fields }), ['pve3']);
       assert.equal(reported.isExact, reported.unknowns.length === 0);
       return reported.unknowns.join(' ');
@@ -645,7 +645,7 @@ describe('a guest that HA places where it cannot start', () => {
       ...(node.name === 'pve2' ? [] : [{ name: 'nfs', shared: true, available: true, type: null }]),
     ],
   }));
-  const reported = (ties: GuestTies | null, fields: Partial<ClusterPicture> = {}) => {
+  const reported = (ties: GuestTies | null, fields: Partial<ClusterSnapshot> = {}) => {
     const answer = whatIf(
       pictureWith({
         nodes: having,

@@ -4,13 +4,13 @@ import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
-import { pictureNow } from '../../../src/domain/prediction/pictureOf.ts';
+import { snapshotForPrediction } from '../../../src/domain/prediction/pictureOf.ts';
 import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
 import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
@@ -31,10 +31,10 @@ import {
 import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 
-const stateOf = (picture: ReturnType<typeof pictureWith>) =>
+const stateOf = (snapshot: ReturnType<typeof pictureWith>) =>
   survivalState(
-    nodesToLose(picture).map((node) => whatIf(picture, [node])),
-    unreportedInputs(picture),
+    nodesToLose(snapshot).map((node) => whatIf(snapshot, [node])),
+    unreportedInputs(snapshot),
   );
 
 const strict = rule('gpu', {
@@ -107,12 +107,12 @@ describe('node failure tolerance', () => {
   });
 
   it('is never certain if data is missing or stale', () => {
-    const picture = pictureWith();
-    const silent = stateOf({ ...picture, nodes: picture.nodes.map((node) => ({ ...node, votes: null })) });
+    const snapshot = pictureWith();
+    const silent = stateOf({ ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, votes: null })) });
     assert.equal(silent.tone, 'unknown');
     const stale = stateOf({
-      ...picture,
-      cluster: { ...picture.cluster, freshness: { ...picture.cluster.freshness, consecutiveFailures: 1 } },
+      ...snapshot,
+      cluster: { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, consecutiveFailures: 1 } },
     });
     assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'held']);
     assert.equal(survivalState([], []).tone, 'unknown');
@@ -141,12 +141,12 @@ describe('node failure tolerance', () => {
     assert.deepEqual(stranding.stranded, [
       `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
     ]);
-    const picture = pictureWith();
+    const snapshot = pictureWith();
     const few = {
-      ...picture,
-      nodes: picture.nodes.slice(0, 2),
+      ...snapshot,
+      nodes: snapshot.nodes.slice(0, 2),
       resources: [service(101, 'pve1')],
-      cluster: { ...picture.cluster, quorum: { ...picture.cluster.quorum, votes: 2, neededVotes: 2 } },
+      cluster: { ...snapshot.cluster, quorum: { ...snapshot.cluster.quorum, votes: 2, neededVotes: 2 } },
     };
     assert.equal(
       stateOf(few).badge,
@@ -156,11 +156,11 @@ describe('node failure tolerance', () => {
   });
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
-    const picture = pictureWith();
+    const snapshot = pictureWith();
     const tied = (ties: GuestTies | null) =>
       stateOf({
-        ...picture,
-        guests: picture.guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
+        ...snapshot,
+        guests: snapshot.guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
       });
     const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(
@@ -257,7 +257,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
 });
 
 describe('the node failure diagram', () => {
-  const page = (fields: Partial<ClusterPicture>, ...lost: string[]) =>
+  const page = (fields: Partial<ClusterSnapshot>, ...lost: string[]) =>
     failureAnswer(pictureWith(fields), 'prod', lost);
 
   it('marks nodes that are offline or would run out of memory', () => {
@@ -313,7 +313,7 @@ describe('the node failure diagram', () => {
   });
 
   it('keeps stuck and unmanaged guests on the failed node', () => {
-    const picture = pictureWith({
+    const snapshot = pictureWith({
       rules: [strict],
       resources: [
         service(101, 'pve1'),
@@ -329,7 +329,7 @@ describe('the node failure diagram', () => {
         guest(200, 'pve3', { haManaged: 'notManaged' }),
       ],
     });
-    const { columns } = failureAnswer(picture, 'prod', ['pve3']);
+    const { columns } = failureAnswer(snapshot, 'prod', ['pve3']);
     const drawn = columns.map(({ node, before, after }) => [
       node,
       ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
@@ -349,11 +349,11 @@ describe('the node failure diagram', () => {
 describe('the remaining nodes in a failure prediction', () => {
   it('are not shown as online if they are already offline', () => {
     const { nodes, ...rest } = pictureWith();
-    const picture = {
+    const snapshot = {
       ...rest,
       nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node)),
     };
-    const { columns } = failureAnswer(picture, 'prod', ['pve3']);
+    const { columns } = failureAnswer(snapshot, 'prod', ['pve3']);
     assert.deepEqual(columns.map(({ node, state }) => [node, state.code]).slice(0, 2), [
       ['pve1', predictionPageMessages.nodeOnline.code],
       ['pve2', predictionPageMessages.nodeOffline.code],
@@ -375,9 +375,9 @@ describe('a cluster with stale data', () => {
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const [{ id } = { id: '' }] = model.clusters();
     const predict = () => {
-      const picture = pictureNow(model, id);
-      assert.ok(picture);
-      return whatIf(picture, ['pve3']);
+      const snapshot = snapshotForPrediction(model, id);
+      assert.ok(snapshot);
+      return whatIf(snapshot, ['pve3']);
     };
     assert.equal(predict().isExact, true);
     await clock.advance(10 * 60_000);

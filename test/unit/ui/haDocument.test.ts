@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../src/ha/checks/findFindings.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
 import { problemsOf } from '../../../src/ui/checks/problems.ts';
@@ -23,11 +23,11 @@ const strict = rule('db', {
 });
 
 /** Returns a cluster's problems, each with the text of the line that it points to. */
-function problems(fields: Partial<ClusterPicture>) {
-  const picture = pictureWith(fields);
-  const document = haDocument(picture, 'prod');
+function problems(fields: Partial<ClusterSnapshot>) {
+  const snapshot = pictureWith(fields);
+  const document = haDocument(snapshot, 'prod');
   const findings = findFindings({
-    picture,
+    snapshot,
     notCurrent: null,
     nowMs: builtAtMs,
     atRestSinceMs: null,
@@ -98,14 +98,14 @@ describe('the HA configuration document', () => {
   });
 
   it('does not change when only timestamps change', () => {
-    const picture = pictureWith();
-    const cluster = { ...picture.cluster, freshness: { ...picture.cluster.freshness, lastSuccessMs: 1 } };
+    const snapshot = pictureWith();
+    const cluster = { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, lastSuccessMs: 1 } };
     const later = {
-      ...picture,
+      ...snapshot,
       cluster,
-      resources: picture.resources.map((resource) => ({ ...resource, stateSinceMs: 1 })),
+      resources: snapshot.resources.map((resource) => ({ ...resource, stateSinceMs: 1 })),
     };
-    assert.equal(haDocument(later, 'prod').text, haDocument(picture, 'prod').text);
+    assert.equal(haDocument(later, 'prod').text, haDocument(snapshot, 'prod').text);
   });
 });
 

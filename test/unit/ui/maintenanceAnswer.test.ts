@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
 import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
 import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
@@ -11,7 +11,7 @@ import { messagePattern } from '../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 import { assertStartsWith } from './expectedTexts.ts';
 
-const page = (fields: Partial<ClusterPicture> = {}, node = 'pve3') =>
+const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
   maintenanceAnswer(pictureWith(fields), 'prod', node);
 
 const loadText = (memoryAfter: string, cpuAfter: string): string =>

@@ -76,7 +76,7 @@ async function pageOf(bench: ModelBench, chosen: TimelineChoice = choice): Promi
   const { model } = bench;
   const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
   await feed.refresh();
-  return shownOf({ model, choice: chosen, picture: feed.picture(), nowMs: builtAtMs });
+  return shownOf({ model, choice: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
 function benchWith(events: readonly FleetEvent[], over: Parameters<typeof buildEvents>[1] = {}): ModelBench {
@@ -570,7 +570,7 @@ describe('timeline page', () => {
     const page = shownOf({
       model: bench.model,
       choice,
-      picture: feed.picture(),
+      snapshot: feed.snapshot(),
       nowMs: builtAtMs,
     });
     assert.equal(page.table.rows.length, 1);
@@ -611,7 +611,7 @@ describe('timeline page', () => {
     const page = shownOf({
       model: bench.model,
       choice,
-      picture: feed.picture(),
+      snapshot: feed.snapshot(),
       nowMs: bench.clock.now(),
     });
     assert.equal(page.strips[0]?.segments.at(-1)?.tone, 'unknown');
@@ -638,19 +638,19 @@ describe('loading events in pages', () => {
     const queries = paged(bench);
     const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
     await feed.refresh();
-    assert.equal(feed.picture().events.length, 10);
-    assert.equal(feed.picture().hasMore, true);
-    assert.equal(feed.picture().completeFromMs.get('demo'), event(15).atMs);
+    assert.equal(feed.snapshot().events.length, 10);
+    assert.equal(feed.snapshot().hasMore, true);
+    assert.equal(feed.snapshot().completeFromMs.get('demo'), event(15).atMs);
     await Promise.all([feed.more(), feed.more()]);
-    assert.equal(feed.picture().events.length, 25);
-    assert.equal(feed.picture().hasMore, false);
-    assert.equal(feed.picture().completeFromMs.get('demo'), ago(60));
+    assert.equal(feed.snapshot().events.length, 25);
+    assert.equal(feed.snapshot().hasMore, false);
+    assert.equal(feed.snapshot().completeFromMs.get('demo'), ago(60));
     assert.deepEqual(
       queries.map(({ before }) => before),
       [undefined, '10', '20'],
     );
     assert.deepEqual(
-      feed.picture().events.map(({ event: { id } }) => id),
+      feed.snapshot().events.map(({ event: { id } }) => id),
       [...all].reverse().map(({ id }) => id),
     );
   });
@@ -669,7 +669,7 @@ describe('loading events in pages', () => {
     await feed.refresh();
     assert.equal(sinceMs, ago(15));
     assert.deepEqual(
-      feed.picture().events.map(({ event: { to } }) => to),
+      feed.snapshot().events.map(({ event: { to } }) => to),
       ['OK'],
     );
   });

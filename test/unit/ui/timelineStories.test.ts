@@ -21,7 +21,7 @@ function rowsOf(
   return eventTable({
     model,
     choice: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },
-    picture: {
+    snapshot: {
       events: events.map((event, index) => ({ connectionId: 'demo', event: { ...event, id: `e${index}` } })),
       completeFromMs: new Map(),
       recordedFromMs: new Map(),

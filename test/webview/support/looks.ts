@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { PageHarness, ThemeName } from './pageHarness.ts';
 
 const axePath = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
-const pictures = new URL('../../../test-results/webview/', import.meta.url);
+const screenshotFolder = new URL('../../../test-results/webview/', import.meta.url);
 
 /**
  * Takes screenshots at several widths in a theme, and asserts that there is no horizontal scrolling and no axe
@@ -13,11 +13,11 @@ const pictures = new URL('../../../test-results/webview/', import.meta.url);
  */
 export async function assertLayoutAndAccessibility(shown: PageHarness, name: string, theme: ThemeName): Promise<void> {
   await shown.setTheme(theme);
-  mkdirSync(pictures, { recursive: true });
+  mkdirSync(screenshotFolder, { recursive: true });
   for (const width of [1280, 500, 240]) {
     await shown.page.setViewportSize({ width, height: 800 });
     await shown.page.screenshot({
-      path: fileURLToPath(new URL(`${name}-${theme}-${width}.png`, pictures)),
+      path: fileURLToPath(new URL(`${name}-${theme}-${width}.png`, screenshotFolder)),
       fullPage: true,
     });
     assert.equal(

@@ -7,7 +7,7 @@ import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Verifies the hash chain of each server's audit journal and shows the results. */
 export async function verifyJournal({ poller, services }: WriteViews): Promise<void> {
-  const offered = poller.pictures.filter(({ isOffered }) => isOffered === true);
+  const offered = poller.snapshots.filter(({ isOffered }) => isOffered === true);
   if (offered.length === 0) throw new OperatorError(editorCommandMessages.noJournalServer());
   for (const { connectionId, connectionName } of offered) {
     const intent = services.registry.active.get(connectionId)?.intent;

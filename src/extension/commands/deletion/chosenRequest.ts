@@ -90,7 +90,7 @@ export async function chooseAddress(
 ): Promise<DeletionAddress | undefined> {
   const given = addressOf(argument);
   if (given !== null) return given;
-  const items = views.poller.pictures.flatMap(({ connectionId, connectionName, requests }) =>
+  const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
       .filter((request) => verb === null || allowanceOf(request, verb)?.allowed === true)
       .map((request) => ({

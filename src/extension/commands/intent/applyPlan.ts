@@ -74,7 +74,7 @@ async function showRunProgress(
 ): Promise<void> {
   const connectionId = open.session.subject()?.connection.id;
   const watched = await watchWithProgress(
-    intentCommandMessages.applying({ cluster: plainText(follower.picture().cluster, 60) }),
+    intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
       who: documentLabel(open),
       ended: follower.ended(),
@@ -104,7 +104,7 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
   const items = follower.run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const current = items.find(({ status }) => status === 'running');
-  const { trouble, cancelling } = follower.picture();
+  const { trouble, cancelling } = follower.snapshot();
   const parts = [
     extensionMessages.progressCount({ done: ended, total: items.length }),
     current === undefined ? null : changeLabel(current),

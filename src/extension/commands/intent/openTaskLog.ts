@@ -21,10 +21,10 @@ export async function openTaskLog(write: WriteFeature, argument: unknown): Promi
 
 async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
   const { poller } = await write.load();
-  const items = poller.pictures.flatMap((picture) =>
-    knownTasks(picture).map(({ label, address }) => ({
+  const items = poller.snapshots.flatMap((snapshot) =>
+    knownTasks(snapshot).map(({ label, address }) => ({
       label,
-      description: picture.connectionName,
+      description: snapshot.connectionName,
       address,
     })),
   );

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { NetBoxReport } from '../../../contract/netboxReport.ts';
-import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
+import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { withProgressNotification } from '../../messages.ts';
@@ -14,7 +14,7 @@ const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.arr
 
 /** The objects that a command applies to, and the differences between Proxmox and NetBox. */
 export interface ChosenDifference {
-  readonly picture: NetBoxPicture;
+  readonly snapshot: NetBoxSnapshot;
   readonly difference: NetBoxReport;
   /** An empty list selects all objects. */
   readonly subjects: readonly string[];
@@ -30,14 +30,14 @@ export async function chooseDifference(
   if (target === undefined) return undefined;
   const { poller } = views;
   const { connectionId, subjects } = target;
-  if (poller.picture(connectionId)?.difference === null)
+  if (poller.snapshot(connectionId)?.difference === null)
     await withProgressNotification(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
-  const picture = poller.picture(connectionId);
-  if (picture === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
-  const { difference, failure } = picture;
+  const snapshot = poller.snapshot(connectionId);
+  if (snapshot === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
+  const { difference, failure } = snapshot;
   if (difference === null)
-    throw new OperatorError(failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(picture) }));
-  return { picture, difference, subjects };
+    throw new OperatorError(failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }));
+  return { snapshot, difference, subjects };
 }
 
 /** Returns the target passed by a page or by rows of the view. Otherwise prompts for a server if several use NetBox. */
@@ -66,13 +66,13 @@ function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
 
 async function pickServer({ poller }: NetBoxViews): Promise<NetBoxTarget | undefined> {
   await poller.refresh();
-  const [only, ...others] = poller.pictures;
+  const [only, ...others] = poller.snapshots;
   if (only === undefined) throw new OperatorError(netboxCommandMessages.notConfigured());
   if (others.length === 0) return { connectionId: only.connectionId, subjects: [] };
-  const items = poller.pictures.map((picture) => ({
-    label: hostOf(picture),
-    description: picture.connectionName,
-    target: { connectionId: picture.connectionId, subjects: [] },
+  const items = poller.snapshots.map((snapshot) => ({
+    label: hostOf(snapshot),
+    description: snapshot.connectionName,
+    target: { connectionId: snapshot.connectionId, subjects: [] },
   }));
   return (await chooseOne(items, { placeHolder: netboxCommandMessages.selectServer() }))?.target;
 }

@@ -2,7 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { driftByCluster } from '../../../ui/netbox/clusterDrift.ts';
-import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
+import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../../ui/netbox/netboxRows.ts';
 import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
@@ -25,7 +25,7 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
     await poller.compare(target.connectionId);
     await poller.refreshObjects();
   });
-  const failure = poller.picture(target.connectionId)?.failure ?? null;
+  const failure = poller.snapshot(target.connectionId)?.failure ?? null;
   if (failure !== null) throw new OperatorError(failure);
 }
 
@@ -33,7 +33,7 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
 export async function updateNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
-  const { picture, difference, subjects } = chosen;
+  const { snapshot, difference, subjects } = chosen;
   const wanted = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
     entries.filter(
       ({ subject }) =>
@@ -41,28 +41,28 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
     ),
   );
   if (wanted.length === 0)
-    throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(picture) }));
+    throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(snapshot) }));
   const update = netboxCommandMessages.updateButton();
   const answer = await showModal(
-    netboxCommandMessages.updateQuestion({ count: wanted.length, host: hostOf(picture) }),
+    netboxCommandMessages.updateQuestion({ count: wanted.length, host: hostOf(snapshot) }),
     listed(
       wanted.map(
         ({ subject, words }) =>
-          `${views.labelOf(picture.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
+          `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
       ),
     ),
     update,
   );
   if (answer !== update) return;
   const request = subjects.length === 0 ? {} : { subjects: wanted.map(({ subject }) => subject) };
-  await send(views, picture, request);
+  await send(views, snapshot, request);
 }
 
 /** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
 export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
-  const { picture, difference, subjects } = chosen;
+  const { snapshot, difference, subjects } = chosen;
   const selected = difference.questions.filter(
     ({ subject }) => subjects.length === 0 || subjects.includes(subject),
   );
@@ -73,7 +73,7 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
   const questions = difference.questions.filter(({ name }) => needed.has(name));
   const [first, ...others] = questions;
   if (first === undefined)
-    throw new OperatorError(netboxCommandMessages.nothingToAdopt({ host: hostOf(picture) }));
+    throw new OperatorError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
   const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
   const answer = await showModal(
     others.length === 0
@@ -92,7 +92,7 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
     adopt,
   );
   if (answer !== adopt) return;
-  await send(views, picture, {
+  await send(views, snapshot, {
     adopt: questions.map(({ name }) => name),
     subjects: questions.map(({ subject }) => subject),
   });
@@ -105,17 +105,17 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
 export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument);
   if (chosen === undefined) return;
-  const { picture, difference } = chosen;
+  const { snapshot, difference } = chosen;
   const { gone, sweepCode } = difference;
   if (sweepCode === null)
-    throw new OperatorError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(picture) }));
+    throw new OperatorError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
   const unmarked = gone.filter(({ isMarked }) => !isMarked);
   const deletes = unmarked.length === 0;
   const meant = deletes ? gone : unmarked;
   const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
   const answer = await showModal(
     deletes
-      ? netboxCommandMessages.deleteQuestion({ count: meant.length, host: hostOf(picture) })
+      ? netboxCommandMessages.deleteQuestion({ count: meant.length, host: hostOf(snapshot) })
       : netboxCommandMessages.markQuestion({ count: meant.length }),
     [
       listed(
@@ -129,14 +129,14 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
     ].join('\n'),
     button,
   );
-  if (answer === button) await send(views, picture, { sweep: { code: sweepCode, delete: deletes } });
+  if (answer === button) await send(views, snapshot, { sweep: { code: sweepCode, delete: deletes } });
 }
 
-async function send(views: NetBoxViews, picture: NetBoxPicture, request: NetBoxUpdate): Promise<void> {
+async function send(views: NetBoxViews, snapshot: NetBoxSnapshot, request: NetBoxUpdate): Promise<void> {
   try {
-    await views.poller.update(picture.connectionId, request);
+    await views.poller.update(snapshot.connectionId, request);
   } catch (error) {
-    throw new OperatorError(intentSentence(error, picture.connectionName));
+    throw new OperatorError(intentSentence(error, snapshot.connectionName));
   }
 }
 

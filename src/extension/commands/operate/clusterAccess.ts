@@ -59,7 +59,7 @@ export async function accessCluster(
   if (entry === undefined) return null;
   const { connection, record } = entry;
   const whyNot = (): OperateRefusal | null =>
-    operateRefusal(poller.picture(connection.id), record.key, permission) ??
+    operateRefusal(poller.snapshot(connection.id), record.key, permission) ??
     (permission === 'manage_ha' ? haRefusal(record) : null);
   // Another user may have turned on writes since the last poll.
   if (whyNot() !== null) await poller.refresh();

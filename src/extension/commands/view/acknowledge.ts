@@ -27,7 +27,7 @@ export async function acknowledgeAlarm(
     return;
   }
   if (await isShared(services, alarm)) return;
-  const me = (await write.load()).poller.picture(alarm.connectionId)?.me ?? null;
+  const me = (await write.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
   alarms.acknowledgements.add([alarm], me === null ? 'you' : nameOf(me.actor), systemClock.now());
 }
 

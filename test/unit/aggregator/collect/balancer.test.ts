@@ -19,11 +19,11 @@ function seenBy(node: string, quorate: 0 | 1): Lists {
 }
 
 /** Polls one address that rotates through these responses, and returns the cluster state after each round. */
-async function inTurn(pictures: readonly Lists[], rounds: number) {
+async function inTurn(responses: readonly Lists[], rounds: number) {
   const cluster = new CollectedCluster(new FakeProxmox());
   const said: string[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    cluster.proxmox.lists = pictures[round % pictures.length] ?? healthyLists();
+    cluster.proxmox.lists = responses[round % responses.length] ?? healthyLists();
     await cluster.round();
     const { quorum, freshness } = cluster.cluster;
     said.push(`${quorum.state}${freshness.error === null ? '' : ' failing'}`);

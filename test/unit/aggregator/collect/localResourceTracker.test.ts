@@ -17,7 +17,7 @@ import { failure, never } from './harness.ts';
 
 const minute = 60_000;
 
-function picture(guests: readonly Guest[], change: Partial<FleetRecords> = {}): FleetRecords {
+function snapshot(guests: readonly Guest[], change: Partial<FleetRecords> = {}): FleetRecords {
   return {
     ...emptyRecords(),
     clusters: [buildCluster()],
@@ -107,7 +107,7 @@ describe('local resource tracking', () => {
 
   it('reads each HA guest once, after it is enabled', async () => {
     k.tracker.update(
-      picture([
+      snapshot([
         buildGuest(101),
         buildGuest(102, { kind: 'lxc', node: 'pve2' }),
         buildGuest(103, { haManaged: 'notManaged' }),
@@ -130,10 +130,10 @@ describe('local resource tracking', () => {
     ];
     const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
     k.enable();
-    k.tracker.update(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    k.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
     await k.readIn(minute);
     assert.deepEqual(k.known, [101, 104]);
-    k.tracker.update(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    k.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm')] }));
     assert.deepEqual(k.known, [104]);
   });
 
@@ -147,7 +147,7 @@ describe('local resource tracking', () => {
       return { digest: '' };
     };
     k.enable();
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     await k.clock.advance(minute);
     assert.equal(k.configs.length, 4);
     release();
@@ -160,10 +160,10 @@ describe('local resource tracking', () => {
 
   it('reads a guest again after 30 minutes, a migration or a configuration change', async () => {
     k.enable();
-    k.tracker.update(picture([buildGuest(101), buildGuest(102)]));
+    k.tracker.update(snapshot([buildGuest(101), buildGuest(102)]));
     assert.equal((await k.readIn(26 * minute)).length, 2);
     assert.equal((await k.readIn(8 * minute)).length, 2);
-    k.tracker.update(picture([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
+    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve2/qemu/101/config']);
     k.tracker.invalidate([102, 999]);
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/102/config']);
@@ -178,9 +178,9 @@ describe('local resource tracking', () => {
           })
         : { digest: '', scsi0: 'new:1' };
     k.enable();
-    k.tracker.update(picture([buildGuest(101)]));
+    k.tracker.update(snapshot([buildGuest(101)]));
     await settle();
-    k.tracker.update(picture([buildGuest(101, { node: 'pve2' })]));
+    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })]));
     await k.clock.advance(1_000);
     answered({ digest: '', scsi0: 'old:1' });
     await k.clock.advance(1_000);
@@ -192,17 +192,17 @@ describe('local resource tracking', () => {
 
   it('drops a guest that was removed, left HA or changed its type', async () => {
     k.enable();
-    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103)]));
+    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103)]));
     await k.clock.advance(minute);
     assert.deepEqual(k.known, [101, 102, 103]);
     k.answer = () => never;
-    k.tracker.update(picture([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
+    k.tracker.update(snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
     assert.deepEqual(k.known, []);
   });
 
   it('keeps the cached value of a guest whose configuration fails or is malformed', async () => {
     k.enable();
-    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
+    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
     await k.readIn(minute);
     const before = k.tracker.known.readings.get(102);
     k.answer = (path) => {
@@ -220,7 +220,7 @@ describe('local resource tracking', () => {
   it('backs off from a failing guest', async () => {
     k.answer = () => failure('httpError', 'no', 500);
     k.enable();
-    k.tracker.update(picture([buildGuest(101)]));
+    k.tracker.update(snapshot([buildGuest(101)]));
     const tries = [await k.readIn(5 * minute), await k.readIn(60 * minute), await k.readIn(60 * minute)];
     assert.ok((tries[0]?.length ?? 0) >= 3);
     assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
@@ -230,7 +230,7 @@ describe('local resource tracking', () => {
   it('backs off from an unresponsive node and continues with the others', async () => {
     k.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
     k.enable();
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     const requested = await k.readIn(10_000);
     assert.equal(requested.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
     assert.ok(requested.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
@@ -242,18 +242,18 @@ describe('local resource tracking', () => {
   it('skips offline nodes, unreachable clusters and clusters that reject the credential', async () => {
     k.enable();
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.tracker.update(picture([buildGuest(101, { node: 'pve2' })], { nodes }));
+    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })], { nodes }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     const broken = buildCluster('prod', { freshness: { error: buildError() } });
-    k.tracker.update(picture([buildGuest(101)], { clusters: [broken] }));
+    k.tracker.update(snapshot([buildGuest(101)], { clusters: [broken] }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     k.answer = () => failure('unauthorized', 'no', 401);
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     assert.ok((await k.readIn(5_000)).length <= 4);
   });
 
   it('reads requested guests while disabled, and waits for them', async () => {
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     const requested = k.tracker.ensure([101, 103, 999], 1_500);
     await settle();
     await requested;
@@ -266,7 +266,7 @@ describe('local resource tracking', () => {
 
   it('does not wait past the timeout, or for guests that cannot be read', async () => {
     k.answer = () => never;
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     let isOver = false;
     const requested = k.tracker.ensure([101], 1_500).then(() => {
       isOver = true;
@@ -276,14 +276,14 @@ describe('local resource tracking', () => {
     await k.clock.advance(200);
     await requested;
     const off = new Fixture();
-    off.tracker.update(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
+    off.tracker.update(snapshot([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
     await off.tracker.ensure([101], 1_500);
     assert.deepEqual(off.configs, []);
   });
 
   it('notifies once per batch, and not after disposal', async () => {
     k.enable();
-    k.tracker.update(picture(many));
+    k.tracker.update(snapshot(many));
     await k.clock.advance(minute);
     // One notification when all are read. Until then, the polling rounds pick up partial results.
     assert.equal(k.changes, 1);
@@ -305,7 +305,7 @@ describe('local resource tracking across many clusters', () => {
       const pace = new GuestReadThrottle(() => load);
       const all = Array.from({ length: 20 }, () => new Fixture(pace));
       for (const k of all) {
-        k.tracker.update(picture(many));
+        k.tracker.update(snapshot(many));
         k.enable();
       }
       for (const k of all) await k.readIn(1_000);
@@ -330,7 +330,7 @@ describe('replication polling', () => {
             { id: 'odd', guest: 'x', target: 'pve2' },
           ]
         : { digest: '' };
-    k.tracker.update(picture([buildGuest(101)]));
+    k.tracker.update(snapshot([buildGuest(101)]));
     assert.equal(k.tracker.known.replicas, null);
     k.enable();
     await k.clock.advance(11 * minute);
@@ -359,7 +359,7 @@ describe('replication polling', () => {
     };
     k.answer = (path) => answers[path] ?? { digest: '' };
     k.enable();
-    k.tracker.update(picture([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
+    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
     const failing = async () => {
       await k.clock.advance(6 * minute);
       return k.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
@@ -373,9 +373,9 @@ describe('replication polling', () => {
     assert.deepEqual(await failing(), [['103-0', null]]);
     const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.tracker.update(picture(guests, { nodes }));
+    k.tracker.update(snapshot(guests, { nodes }));
     assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
-    k.tracker.update(picture(guests));
+    k.tracker.update(snapshot(guests));
     answers['/nodes/pve2/replication'] = [];
     assert.deepEqual(await failing(), []);
     k.dispose();
@@ -391,8 +391,8 @@ describe('replication polling', () => {
     k.answer = (path) => answers[path] ?? { digest: '' };
     const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
     k.enable();
-    k.tracker.update(picture(guests, { nodes: [buildNode('pve1', { online: false })] }));
-    k.tracker.update(picture(guests));
+    k.tracker.update(snapshot(guests, { nodes: [buildNode('pve1', { online: false })] }));
+    k.tracker.update(snapshot(guests));
     await k.clock.advance(minute);
     assert.equal(k.tracker.known.failed, null);
     answers['/nodes/pve2/replication'] = [];
@@ -409,7 +409,7 @@ describe('replication polling', () => {
         ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
         : never;
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
-    k.tracker.update(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
+    k.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
     const requested = k.tracker.ensure([], 1_500);
     await settle();
     await requested;
@@ -421,7 +421,7 @@ describe('replication polling', () => {
   it('leaves the jobs unknown if they cannot be read', async () => {
     const k = new Fixture();
     k.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
-    k.tracker.update(picture([buildGuest(101)]));
+    k.tracker.update(snapshot([buildGuest(101)]));
     await k.tracker.ensure([101], 1_000);
     assert.equal(k.tracker.known.replicas, null);
     assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 1);

@@ -32,8 +32,8 @@ describe("a cluster's timeline", () => {
   });
 
   /** Applies these snapshots and returns all recorded events. */
-  const tellAfter = async (...pictures: FleetRecords[]): Promise<string[]> => {
-    for (const picture of pictures) await fleet.see(picture);
+  const tellAfter = async (...snapshots: FleetRecords[]): Promise<string[]> => {
+    for (const snapshot of snapshots) await fleet.see(snapshot);
     return fleet.reported();
   };
 
@@ -43,10 +43,10 @@ describe("a cluster's timeline", () => {
     const store = memoryHistory(1_000, { now: () => clock.now() });
     const lost = fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2', { online: false })] });
     /** Starts a recorder with its own clock, applies one snapshot and stops. */
-    const start = async (startMs: number, picture: FleetRecords): Promise<number> => {
+    const start = async (startMs: number, snapshot: FleetRecords): Promise<number> => {
       clock = new FakeClock(startMs);
       const started = new RecordedFleet(store, clock, { clusterTimeMs: rightMs });
-      await started.see(picture);
+      await started.see(snapshot);
       await started.recorder.dispose();
       return (await started.events()).length;
     };
@@ -97,7 +97,7 @@ describe("a cluster's timeline", () => {
   });
 
   it('records changes of requested and LRM states, but not their initial values', async () => {
-    const picture = (
+    const snapshot = (
       wanted: string,
       lrm: Parameters<typeof buildLrm>[0],
       more: number[] = [],
@@ -108,10 +108,10 @@ describe("a cluster's timeline", () => {
           buildResource(vmid, { requestState: wanted, node: 'pve1' }),
         ),
       });
-    await fleet.see(picture('started', { state: 'active' }));
-    await fleet.see(picture('enabled', { state: 'unknown' }));
-    await fleet.see(picture('stopped', { state: 'restarting' }));
-    await fleet.see(picture('stopped', { state: 'restarting' }, [109]));
+    await fleet.see(snapshot('started', { state: 'active' }));
+    await fleet.see(snapshot('enabled', { state: 'unknown' }));
+    await fleet.see(snapshot('stopped', { state: 'restarting' }));
+    await fleet.see(snapshot('stopped', { state: 'restarting' }, [109]));
     assert.deepEqual(
       (await fleet.reported()).filter((text) => /wanted:|lrm:/.test(text)),
       [
@@ -184,11 +184,11 @@ describe("a cluster's timeline", () => {
 
   it('reads tasks after a change, and again once all related tasks are listed', async () => {
     const quiet = fleetWith();
-    const readsOf = async (...pictures: FleetRecords[]): Promise<number[]> => {
+    const readsOf = async (...snapshots: FleetRecords[]): Promise<number[]> => {
       const reads: number[] = [];
-      for (const picture of pictures) {
+      for (const snapshot of snapshots) {
         const before = fleet.taskReads;
-        await fleet.see(picture);
+        await fleet.see(snapshot);
         reads.push(fleet.taskReads - before);
       }
       return reads;
@@ -283,7 +283,7 @@ describe("a cluster's timeline", () => {
   });
 
   describe('when a node goes offline', () => {
-    const picture = (isLost: boolean, status: string, node = 'pve3'): FleetRecords => ({
+    const snapshot = (isLost: boolean, status: string, node = 'pve3'): FleetRecords => ({
       ...withPve3(isLost ? buildLostNode('pve3', 0) : {}),
       guests: [
         buildGuest(101),
@@ -295,12 +295,12 @@ describe("a cluster's timeline", () => {
       (await fleet.events()).filter(({ subject }) => subject === 'guest:103').map(brief);
 
     it('marks its guests as down until it returns, regardless of their reported status', async () => {
-      await fleet.see(picture(false, 'running'));
-      await fleet.see(picture(true, 'running'));
+      await fleet.see(snapshot(false, 'running'));
+      await fleet.see(snapshot(true, 'running'));
       const lostMs = fleet.clock.now();
-      await fleet.see(picture(true, 'unknown'));
-      await fleet.see(picture(true, 'stopped'));
-      await fleet.see(picture(false, 'stopped'));
+      await fleet.see(snapshot(true, 'unknown'));
+      await fleet.see(snapshot(true, 'stopped'));
+      await fleet.see(snapshot(false, 'stopped'));
       assert.deepEqual((await toldOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve3',
@@ -310,10 +310,10 @@ describe("a cluster's timeline", () => {
     });
 
     it('records a guest that HA recovers on another node', async () => {
-      await fleet.see(picture(false, 'running'));
-      await fleet.see(picture(true, 'running'));
-      await fleet.see(picture(true, 'stopped', 'pve2'));
-      await fleet.see(picture(true, 'running', 'pve2'));
+      await fleet.see(snapshot(false, 'running'));
+      await fleet.see(snapshot(true, 'running'));
+      await fleet.see(snapshot(true, 'stopped', 'pve2'));
+      await fleet.see(snapshot(true, 'running', 'pve2'));
       assert.deepEqual((await toldOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve2',
@@ -322,11 +322,11 @@ describe("a cluster's timeline", () => {
     });
 
     it('records nothing for a stopped guest, and dates its next change from the last report', async () => {
-      await fleet.see(picture(false, 'stopped'));
+      await fleet.see(snapshot(false, 'stopped'));
       const reportedMs = fleet.clock.now();
-      await fleet.see(picture(true, 'stopped'));
-      await fleet.see(picture(true, 'unknown'));
-      await fleet.see(picture(false, 'running'));
+      await fleet.see(snapshot(true, 'stopped'));
+      await fleet.see(snapshot(true, 'unknown'));
+      await fleet.see(snapshot(false, 'running'));
       const events = (await fleet.events()).filter(({ subject }) => subject === 'guest:103').slice(1);
       assert.deepEqual(
         events.map((event) => [brief(event), event.afterMs, event.atMs]),

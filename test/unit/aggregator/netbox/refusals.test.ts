@@ -211,7 +211,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
   it('reaches the same result after an interrupted sync, without duplicates', async function () {
     this.timeout(30_000);
     const fleet = fleetOf({ guests: { 101: {}, 102: { name: 'guest-101', tags: ['a', 'b'] } } });
-    const picture = async (): Promise<string[]> => {
+    const snapshot = async (): Promise<string[]> => {
       const rows = await Promise.all(
         [
           vms,
@@ -228,7 +228,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
         .sort();
     };
     await update(netbox, fleet);
-    const whole = await picture();
+    const whole = await snapshot();
     const writes = netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? 0;
     assert.ok(writes > 10);
     for (let last = 0; last <= writes; last += 3) {
@@ -244,7 +244,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       interfere(() => null);
       const { outcome } = await update(netbox, fleet);
       assert.deepEqual(outcome?.failed, []);
-      assert.deepEqual(await picture(), whole, `interrupted after ${last} writes`);
+      assert.deepEqual(await snapshot(), whole, `interrupted after ${last} writes`);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     }
   });

@@ -95,7 +95,7 @@ export class FakeCollector implements FleetCollector {
   /** Makes snapshots as large as a test needs. */
   padding = '';
   /** Records by cluster key. */
-  readonly pictures = new Map<string, FleetRecords>();
+  readonly recordsByCluster = new Map<string, FleetRecords>();
   readonly acknowledgements = new Map<string, readonly SharedAcknowledgement[]>();
   readonly #changed = new Emitter<FleetDelta>();
   readonly onDidChange = this.#changed.event;
@@ -117,7 +117,7 @@ export class FakeCollector implements FleetCollector {
   }
 
   records(clusterKey: string): FleetRecords | null {
-    return this.pictures.get(clusterKey) ?? null;
+    return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
   setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void {

@@ -26,9 +26,9 @@ function practiceOver(resourceCount: number) {
   const practice = warmUpPrediction(
     { onDidChange: changed.event, records: () => records },
     clock,
-    (picture, lost) => {
-      runs.push(`${lost.join()} ${picture.resources.length} ${picture.guests.length}`);
-      return whatIf(picture, lost);
+    (snapshot, lost) => {
+      runs.push(`${lost.join()} ${snapshot.resources.length} ${snapshot.guests.length}`);
+      return whatIf(snapshot, lost);
     },
   );
   const read = (): void => changed.fire({ ...head, upserted: records, removed: [] });

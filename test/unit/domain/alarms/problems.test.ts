@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pictureOf } from '../../../../src/domain/prediction/pictureOf.ts';
+import { clusterSnapshotOf } from '../../../../src/domain/prediction/pictureOf.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
 import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
@@ -17,9 +17,9 @@ describe('alarms in the Problems panel', () => {
       { quorum: { votes: 2, margin: 0 } },
       { nodes: [buildLostNode('pve3', bench.clock.now())], guests: [buildGuest(104, { status: 'paused' })] },
     );
-    const picture = pictureOf(bench.model, bench.clusterId);
-    assert.ok(picture !== null);
-    const document = haDocument(picture, 'prod');
+    const records = clusterSnapshotOf(bench.model, bench.clusterId);
+    assert.ok(records !== null);
+    const document = haDocument(records, 'prod');
     const problems = alarmProblems(bench.alarms(), document);
     assert.deepEqual(
       problems.map(({ code, severity }) => [code, severity]),

@@ -225,7 +225,7 @@ describe('quorum notifications', () => {
 
   it('are sent once for a cluster with two connections, and twice for two clusters with the same name', async () => {
     const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' })] };
-    const twins = await openNotificationFixture({ connections: ['c0', 'c1'], picture: certified });
+    const twins = await openNotificationFixture({ connections: ['c0', 'c1'], records: certified });
     twins.change(lostQuorum);
     await twins.pass(minute);
     assert.equal(twins.reported().length, 1);
@@ -301,7 +301,7 @@ describe('notifications about spare votes and the quorum device', () => {
   });
 
   it('are not sent if the missing nodes are in maintenance mode', async () => {
-    const bench = await openNotificationFixture({ picture: { resources: [] } });
+    const bench = await openNotificationFixture({ records: { resources: [] } });
     bench.change(
       { quorum: { votes: 3, margin: 0 } },
       { nodes: ['pve4', 'pve5'].map((name) => buildLostNode(name, builtAtMs, { haState: 'maintenance' })) },
@@ -443,7 +443,7 @@ describe('node notifications', () => {
   });
 
   it('are not sent when a drained node goes offline or returns', async () => {
-    const bench = await openNotificationFixture({ picture: { resources: [] } });
+    const bench = await openNotificationFixture({ records: { resources: [] } });
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
     await bench.pass(minute);
@@ -539,7 +539,7 @@ describe('HA resource notifications', () => {
 
   it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
     const bench = await openNotificationFixture({
-      picture: { resources: [inError(101)], guests: [buildGuest(101)] },
+      records: { resources: [inError(101)], guests: [buildGuest(101)] },
       cluster: { sections: { haStatus: { state: 'never' } } },
     });
     await bench.pass(minute);

@@ -17,7 +17,7 @@ import { openModel } from '../../ui/support.ts';
 
 export interface NotificationFixtureOptions {
   readonly connections?: readonly string[];
-  readonly picture?: Partial<FleetRecords>;
+  readonly records?: Partial<FleetRecords>;
   readonly cluster?: ClusterOverrides;
 }
 
@@ -26,7 +26,7 @@ const fiveNodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
 /** Opens five nodes with nine HA resources on pve4, through one or more connections, and starts monitoring them. */
 export async function openNotificationFixture({
   connections = ['c0'],
-  picture,
+  records: picture,
   cluster: first = {},
 }: NotificationFixtureOptions = {}) {
   const records: Partial<FleetRecords> = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding } from '../../../../src/ha/checks/finding.ts';
-import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { randomCluster } from '../randomClusters.ts';
@@ -15,9 +15,9 @@ const placementCodes = new Set([
 ]);
 
 /** Returns the placement warnings of a cluster. */
-function misplaced(picture: ClusterPicture): Finding[] {
+function misplaced(picture: ClusterSnapshot): Finding[] {
   const found = findFindings({
-    picture,
+    snapshot: picture,
     notCurrent: null,
     nowMs: builtAtMs,
     atRestSinceMs: 0,

@@ -4,7 +4,7 @@ import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, FindingCode, FindingsInput } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
@@ -12,9 +12,9 @@ import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
 const minuteMs = 60_000;
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 
-function inputOf(picture: Partial<ClusterPicture>, over: Partial<FindingsInput> = {}): FindingsInput {
+function inputOf(picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): FindingsInput {
   return {
-    picture: pictureWith(picture),
+    snapshot: pictureWith(picture),
     notCurrent: null,
     nowMs: builtAtMs,
     atRestSinceMs: builtAtMs - 10 * minuteMs,
@@ -23,7 +23,7 @@ function inputOf(picture: Partial<ClusterPicture>, over: Partial<FindingsInput> 
   };
 }
 
-const find = (picture: Partial<ClusterPicture>, over: Partial<FindingsInput> = {}): readonly Finding[] =>
+const find = (picture: Partial<ClusterSnapshot>, over: Partial<FindingsInput> = {}): readonly Finding[] =>
   findFindings(inputOf(picture, over));
 const codes = (found: readonly Finding[]): FindingCode[] => found.map(({ code }) => code);
 const only = (found: readonly Finding[]): Finding => {

@@ -4,14 +4,14 @@ import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../../src/ha/checks/findFindings.ts';
 import type { Finding, NotCurrent } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
-import type { ClusterPicture } from '../../../../src/ha/prediction/clusterPicture.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../pictureBuilders.ts';
 
-const find = (picture: Partial<ClusterPicture>, notCurrent: NotCurrent | null = null): readonly Finding[] =>
+const find = (picture: Partial<ClusterSnapshot>, notCurrent: NotCurrent | null = null): readonly Finding[] =>
   findFindings({
-    picture: pictureWith(picture),
+    snapshot: pictureWith(picture),
     notCurrent,
     nowMs: builtAtMs,
     atRestSinceMs: 0,
@@ -150,7 +150,7 @@ describe('HA checks with missing data', () => {
   it('do not pass if the state of HA or its nodes is unknown', () => {
     const nodes = (fields: object) => pictureWith().nodes.map((node) => ({ ...node, ...fields }));
     const home = { ...broken, strict: false };
-    const cases: readonly [Partial<ClusterPicture>, RegExp][] = [
+    const cases: readonly [Partial<ClusterSnapshot>, RegExp][] = [
       [
         { cluster: buildCluster('prod', { fencing: buildFencing({ state: 'unknown' }) }) },
         messagePattern(missingDataMessages.armStateMissing),

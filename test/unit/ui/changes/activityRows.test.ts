@@ -10,7 +10,7 @@ import { requestStateMessages } from '../../../../src/ui/changes/requestStateMes
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { nowMs, pictureWith, requestWith } from './deletionSupport.ts';
+import { nowMs, snapshotWith, requestWith } from './deletionSupport.ts';
 
 const run = (fields: object = {}) =>
   runSchema.parse({
@@ -31,9 +31,9 @@ const entry = (seq: number, at: number) =>
     action: 'login',
     result: 'succeeded',
   });
-const rowsOf = (...pictures: Parameters<typeof pictureWith>[0][]) =>
+const rowsOf = (...snapshots: Parameters<typeof snapshotWith>[0][]) =>
   activityRows(
-    pictures.map((fields) => pictureWith(fields)),
+    snapshots.map((fields) => snapshotWith(fields)),
     () => nowMs,
   );
 
@@ -73,14 +73,14 @@ describe('rows of the Activity view', () => {
   });
 
   it('use the display names of clusters in runs and in the journal', () => {
-    const picture = pictureWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
-    const [row, journal] = activityRows([{ ...picture, nameCluster: (key) => `${key} (demo)` }], () => nowMs);
+    const snapshot = snapshotWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
+    const [row, journal] = activityRows([{ ...snapshot, nameCluster: (key) => `${key} (demo)` }], () => nowMs);
     assert.equal(row?.label, activityMessages.applyRun({ count: 0, cluster: 'lab (demo)' }));
     assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
   });
 
   it("calculate ages with the server's clock", () => {
-    const [row] = activityRows([pictureWith({ runs: [run()] })], () => nowMs + 60_000);
+    const [row] = activityRows([snapshotWith({ runs: [run()] })], () => nowMs + 60_000);
     assert.match(row?.description ?? '', messagePattern(commonMessages.ago, { age: '2m' }));
   });
 

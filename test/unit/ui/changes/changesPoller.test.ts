@@ -72,7 +72,7 @@ describe('ChangesPoller', () => {
     await poller.refresh();
     assert.equal(server.requestCount, 1);
     assert.equal(poller.request('api', 42)?.vmid, 105);
-    assert.equal(poller.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    assert.equal(poller.snapshot('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
   });
 
   it('polls a server as soon as it becomes reachable', async () => {
@@ -81,7 +81,7 @@ describe('ChangesPoller', () => {
     server.isLive = true;
     poller.connectionsChanged();
     await settle();
-    assert.equal(poller.picture('api')?.isOffered, true);
+    assert.equal(poller.snapshot('api')?.isOffered, true);
     poller.connectionsChanged();
     await settle();
     assert.equal(server.requestCount, 1);
@@ -92,19 +92,19 @@ describe('ChangesPoller', () => {
     await poller.refresh();
     server.me = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer in time')));
     await poller.refresh();
-    const picture = poller.picture('api');
-    assert.equal(picture?.requests.length, 1);
-    assert.match(picture?.failure ?? '', /^prod-api/);
-    assert.equal(picture?.isOffered, true);
+    const snapshot = poller.snapshot('api');
+    assert.equal(snapshot?.requests.length, 1);
+    assert.match(snapshot?.failure ?? '', /^prod-api/);
+    assert.equal(snapshot?.isOffered, true);
   });
 
   it('distinguishes a read-only server from a failing one', async () => {
     server.me = () => Promise.reject(new RefusedByServer(404, null, 'Not Found'));
     await poller.refresh();
-    assert.deepEqual([poller.picture('api')?.isOffered, poller.picture('api')?.failure], [false, null]);
+    assert.deepEqual([poller.snapshot('api')?.isOffered, poller.snapshot('api')?.failure], [false, null]);
     server.me = () => Promise.resolve(meWith({ intent_available: false }));
     await poller.refresh();
-    assert.equal(poller.picture('api')?.isOffered, false);
+    assert.equal(poller.snapshot('api')?.isOffered, false);
   });
 
   it('polls once more when a refresh is requested during a poll', async () => {
@@ -114,11 +114,11 @@ describe('ChangesPoller', () => {
     const after = [poller.refresh(), poller.refresh()];
     answers[0]?.(meWith({ actor: 'before' }));
     await before;
-    assert.equal(poller.picture('api')?.me?.actor, 'before');
+    assert.equal(poller.snapshot('api')?.me?.actor, 'before');
     await settle();
     answers[1]?.(meWith({ actor: 'after' }));
     await Promise.all(after);
-    assert.equal(poller.picture('api')?.me?.actor, 'after');
+    assert.equal(poller.snapshot('api')?.me?.actor, 'after');
     assert.equal(server.requestCount, 2);
   });
 
@@ -133,9 +133,9 @@ describe('ChangesPoller', () => {
     server.me = () => Promise.reject(new RefusedByServer(401, null, 'This key is revoked.'));
     answer(meWith({ actor: 'mira' }));
     await Promise.all([reading, changed]);
-    const picture = poller.picture('api');
-    assert.equal(picture?.me, null);
-    assert.match(picture?.failure ?? '', /revoked/);
+    const snapshot = poller.snapshot('api');
+    assert.equal(snapshot?.me, null);
+    assert.match(snapshot?.failure ?? '', /revoked/);
   });
 
   it('discards the requests of the previous identity', async () => {
@@ -143,6 +143,6 @@ describe('ChangesPoller', () => {
     await poller.refresh();
     server.requests = [];
     await poller.identityChanged('api');
-    assert.equal(poller.picture('api')?.requests.length, 0);
+    assert.equal(poller.snapshot('api')?.requests.length, 0);
   });
 });

@@ -6,7 +6,7 @@ import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, nowMs, ownRequest, pictureWith, requestWith } from './deletionSupport.ts';
+import { meWith, nowMs, ownRequest, snapshotWith, requestWith } from './deletionSupport.ts';
 
 const outline = (rows: readonly ListRow[]): unknown[] =>
   rows.map(({ label, description, children }) =>
@@ -20,7 +20,7 @@ describe('the rows of the Approvals view', () => {
   it("show the user's identity, followed by the grouped requests", () => {
     const rows = deletionRows(
       [
-        pictureWith({
+        snapshotWith({
           requests: [
             requestWith(),
             ownRequest({ id: 43, vmid: 106, name: 'web' }),
@@ -51,7 +51,7 @@ describe('the rows of the Approvals view', () => {
   });
 
   it('have a complete label for screen readers', () => {
-    const [, group] = deletionRows([pictureWith({ requests: [requestWith()] })], () => nowMs);
+    const [, group] = deletionRows([snapshotWith({ requests: [requestWith()] })], () => nowMs);
     assert.equal(
       group?.children[0]?.accessibleLabel,
       [
@@ -68,26 +68,26 @@ describe('the rows of the Approvals view', () => {
 
   it('offer only the allowed actions in the context menu', () => {
     const contextOf = (request: ReturnType<typeof requestWith>): string | undefined =>
-      deletionRows([pictureWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
+      deletionRows([snapshotWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
     assert.equal(contextOf(requestWith()), 'deletion+pending+approve+reject');
     assert.equal(contextOf(ownRequest()), 'deletion+pending+reject');
     assert.equal(contextOf(requestWith({ may: null })), 'deletion+pending');
   });
 
   it('count only requests that the user can approve, and list unavailable servers in the badge', () => {
-    const pictures = [
-      pictureWith({ requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, may: null })] }),
-      pictureWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
+    const snapshots = [
+      snapshotWith({ requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, may: null })] }),
+      snapshotWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
     ];
-    assert.equal(decisionsWaiting(pictures), 1);
+    assert.equal(decisionsWaiting(snapshots), 1);
     assert.equal(
-      badgeText(pictures),
+      badgeText(snapshots),
       `${approvalViewMessages.badge({ count: 1 })}; ${approvalViewMessages.serverUnavailable({ connection: 'lab' })}`,
     );
   });
 
   it('warn if the server does not enforce two-person approval', () => {
-    const [row] = deletionRows([pictureWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
+    const [row] = deletionRows([snapshotWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
     assert.match(row?.accessibleLabel ?? '', messagePattern(approvalViewMessages.fourEyesNotEnforced));
     assert.equal(row?.state?.tone, 'warn');
   });
@@ -95,8 +95,8 @@ describe('the rows of the Approvals view', () => {
   it('keep the requests of an unavailable server, and list servers without approvals', () => {
     const rows = deletionRows(
       [
-        pictureWith({ requests: [requestWith()], failure: 'prod-api: no answer.' }),
-        pictureWith({ connectionId: 'old', connectionName: 'old-api', isOffered: false, me: null }),
+        snapshotWith({ requests: [requestWith()], failure: 'prod-api: no answer.' }),
+        snapshotWith({ connectionId: 'old', connectionName: 'old-api', isOffered: false, me: null }),
       ],
       () => nowMs,
     );
@@ -114,14 +114,14 @@ describe('the rows of the Approvals view', () => {
   it('hide closed requests after 30 days', () => {
     const old = requestWith({ state: 'succeeded', updated_at: nowMs / 1000 - 31 * 86_400 });
     assert.deepEqual(
-      deletionRows([pictureWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
+      deletionRows([snapshotWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
       [identity, approvalViewMessages.empty()],
     );
   });
 
   it('remove control characters from guest and user names', () => {
     const [, group] = deletionRows(
-      [pictureWith({ requests: [requestWith({ name: 'a\nb\u202e', requested_by: 'x\u0000y' })] })],
+      [snapshotWith({ requests: [requestWith({ name: 'a\nb\u202e', requested_by: 'x\u0000y' })] })],
       () => nowMs,
     );
     const row = group?.children[0];

@@ -3,7 +3,7 @@ import {
   deletionRequestSchema,
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import { type Me, meSchema } from '../../../../src/contract/intent/identity.ts';
-import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 
@@ -70,7 +70,7 @@ export function meWith(fields: Record<string, unknown> = {}): Me {
 }
 
 /** Builds the polled data of a server that supports approvals. */
-export function pictureWith(fields: Partial<DeskPicture> = {}): DeskPicture {
+export function snapshotWith(fields: Partial<ChangesSnapshot> = {}): ChangesSnapshot {
   return {
     connectionId: 'api',
     connectionName: 'prod-api',

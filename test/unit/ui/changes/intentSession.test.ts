@@ -67,7 +67,7 @@ describe('IntentSession', () => {
       [question.title, question.kind === 'typed' && question.expected],
       [changeTextMessages.applyProtectedTitle({ cluster: name }), 'prod'],
     );
-    assert.equal((await session.apply()).picture().cluster, name);
+    assert.equal((await session.apply()).snapshot().cluster, name);
   });
 
   it('updates the line numbers of its rows after an edit', async () => {

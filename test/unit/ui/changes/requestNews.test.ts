@@ -6,7 +6,7 @@ import { RequestNotifier } from '../../../../src/ui/approvals/requestNews.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, ownRequest, pictureWith, requestWith } from './deletionSupport.ts';
+import { meWith, ownRequest, snapshotWith, requestWith } from './deletionSupport.ts';
 
 const guest = vmOnCluster('prod', 105, 'db-01');
 
@@ -14,7 +14,7 @@ describe('notifications for approval requests', () => {
   let isOn: boolean;
   let notifier: RequestNotifier;
   const check = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
-    notifier.check([pictureWith({ requests, me })]);
+    notifier.check([snapshotWith({ requests, me })]);
   const asMira = meWith({ actor: 'mira' });
 
   beforeEach(() => {
@@ -42,7 +42,7 @@ describe('notifications for approval requests', () => {
 
   it("use the cluster's display name", () => {
     const marked = (requests: readonly DeletionRequest[], me: Me) =>
-      notifier.check([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
+      notifier.check([snapshotWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
     marked([], meWith());
     const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
     assert.match(

@@ -3,7 +3,7 @@ import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
@@ -13,7 +13,7 @@ import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { aboutRun, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { pictureWith, requestWith } from './deletionSupport.ts';
+import { snapshotWith, requestWith } from './deletionSupport.ts';
 import { buildRun, FakePort } from './support.ts';
 
 describe('the page of a run that created an approval request', () => {
@@ -23,7 +23,7 @@ describe('the page of a run that created an approval request', () => {
   let model: FleetModel;
   let port: FakePort;
   let changed: Emitter<void>;
-  let picture: DeskPicture | undefined;
+  let snapshot: ChangesSnapshot | undefined;
   let watching: number;
   let ran: [string, unknown][];
   let page: ConsolePage;
@@ -33,7 +33,7 @@ describe('the page of a run that created an approval request', () => {
     model = new FleetModel(clock);
     port = new FakePort();
     changed = new Emitter();
-    picture = undefined;
+    snapshot = undefined;
     watching = 0;
     ran = [];
     const opened = openPlanPage(
@@ -46,7 +46,7 @@ describe('the page of a run that created an approval request', () => {
       },
       { document: () => null, port: () => port },
       {
-        picture: () => picture,
+        snapshot: () => snapshot,
         onDidChange: changed.event,
         watch() {
           watching += 1;
@@ -71,7 +71,7 @@ describe('the page of a run that created an approval request', () => {
     port.handlers?.onRun({ ...run, results: run.results.map((item) => ({ ...item, ...results })) });
   };
   const know = async (fields: Record<string, unknown>, failure: string | null = null) => {
-    picture = pictureWith({ requests: [requestWith({ id: 42, ...fields })], failure });
+    snapshot = snapshotWith({ requests: [requestWith({ id: 42, ...fields })], failure });
     changed.fire();
     await settle();
   };

@@ -25,7 +25,7 @@ describe('polling of the guest page', () => {
     const page = openGuestPage(
       'guest:demo.prod/101',
       { model: bench.model, clock: bench.clock, run: async () => undefined, copy: async () => undefined },
-      { picture: () => undefined, onDidChange: new Emitter<void>().event },
+      { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
     );
     page?.setVisible?.(true);
     await settle();
@@ -45,7 +45,7 @@ describe('polling of the guest page', () => {
     const page = openGuestPage(
       'guest:removed.prod/101',
       { model, clock, run: async () => undefined, copy: async () => undefined },
-      { picture: () => undefined, onDidChange: new Emitter<void>().event },
+      { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
     );
     assert.ok(page);
     page.setVisible?.(true);

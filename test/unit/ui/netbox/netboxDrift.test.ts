@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import { noteNetBox } from '../../../../src/ui/netbox/netboxNotes.ts';
-import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
+import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
@@ -45,7 +45,7 @@ describe('the NetBox facts on a page', () => {
     ...{ subject, name, role, netboxId: 9, url: objectUrl },
     ...{ status: 'Active', site: 'Berlin', tenant: 'Shop' },
   });
-  const picture: NetBoxPicture = {
+  const snapshot: NetBoxSnapshot = {
     connectionId: 'api',
     connectionName: 'api',
     state: stateOf(),
@@ -66,7 +66,7 @@ describe('the NetBox facts on a page', () => {
     ({ model } = openModel({
       api: { clusters: [buildCluster('prod')], nodes: [buildNode('pve1')], guests },
     }));
-    noteNetBox(model, [picture]);
+    noteNetBox(model, [snapshot]);
   });
   afterEach(() => model.dispose());
 

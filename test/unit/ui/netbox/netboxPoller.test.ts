@@ -54,7 +54,7 @@ describe('NetBoxPoller', () => {
     const watch = poller.watch();
     await settle();
     assert.equal(server.times('difference'), 1);
-    assert.equal(poller.picture('api')?.difference?.unchanged, 10);
+    assert.equal(poller.snapshot('api')?.difference?.unchanged, 10);
     await clock.advance(590_000);
     assert.equal(server.times('difference'), 1);
     await clock.advance(20_000);
@@ -66,10 +66,10 @@ describe('NetBoxPoller', () => {
     const watch = poller.watch();
     await settle();
     await poller.update('api', {});
-    assert.equal(poller.picture('api')?.state.running?.step, 'clusters');
+    assert.equal(poller.snapshot('api')?.state.running?.step, 'clusters');
     server.state = stateOf({ lastUpdate: reportOf({ run: 'ffff0000', dryRun: false }) });
     await clock.advance(1_000);
-    assert.equal(poller.picture('api')?.state.running, null);
+    assert.equal(poller.snapshot('api')?.state.running, null);
     assert.equal(server.times('difference'), 2);
     watch.dispose();
   });
@@ -94,18 +94,18 @@ describe('NetBoxPoller', () => {
       await poller.compare('api');
       server.state = state;
       await poller.refresh();
-      assert.deepEqual([poller.picture('api')?.difference, server.times('objects')], [null, 2]);
+      assert.deepEqual([poller.snapshot('api')?.difference, server.times('objects')], [null, 2]);
     });
 
   it('keeps the error of a failed comparison, and retries after a minute', async () => {
     server.comparisonFailure = new ClientError(fleetError('timeout', 'no answer in time'));
     const watch = poller.watch();
     await clock.advance(50_000);
-    assert.match(poller.picture('api')?.failure ?? '', /prod-api/);
+    assert.match(poller.snapshot('api')?.failure ?? '', /prod-api/);
     assert.equal(server.times('difference'), 1);
     server.comparisonFailure = null;
     await clock.advance(20_000);
-    assert.deepEqual([poller.picture('api')?.failure, poller.picture('api')?.difference?.unchanged], [null, 10]);
+    assert.deepEqual([poller.snapshot('api')?.failure, poller.snapshot('api')?.difference?.unchanged], [null, 10]);
     watch.dispose();
   });
 
@@ -113,11 +113,11 @@ describe('NetBoxPoller', () => {
     await poller.refresh();
     server.isLive = false;
     await poller.refresh();
-    assert.equal(poller.picture('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
+    assert.equal(poller.snapshot('api')?.failure, pollingMessages.serverUnreachable({ connection: 'prod-api' }));
     server.isLive = true;
     server.state = null;
     await poller.refresh();
-    assert.deepEqual(poller.pictures, []);
+    assert.deepEqual(poller.snapshots, []);
   });
 
   it('keeps the last data and does not compare when a poll fails', async () => {
@@ -125,8 +125,8 @@ describe('NetBoxPoller', () => {
     await settle();
     server.failure = new ClientError(fleetError('timeout', 'no answer in time'));
     await poller.refresh();
-    assert.equal(poller.picture('api')?.difference?.unchanged, 10);
-    assert.match(poller.picture('api')?.failure ?? '', /prod-api/);
+    assert.equal(poller.snapshot('api')?.difference?.unchanged, 10);
+    assert.match(poller.snapshot('api')?.failure ?? '', /prod-api/);
     const before = server.times('difference');
     await clock.advance(60_000);
     assert.equal(server.times('difference'), before);

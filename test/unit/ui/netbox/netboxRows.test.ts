@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
+import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxRows, targetOfRow } from '../../../../src/ui/netbox/netboxRows.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
@@ -7,7 +7,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { differenceOfAllKinds } from './pageBench.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
-const picture = (over: Partial<NetBoxPicture> = {}): NetBoxPicture => ({
+const snapshot = (over: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
   connectionId: 'api',
   connectionName: 'prod-api',
   state: stateOf(),
@@ -19,8 +19,8 @@ const picture = (over: Partial<NetBoxPicture> = {}): NetBoxPicture => ({
   ...over,
 });
 
-const rowsOf = (over: Partial<NetBoxPicture>) => {
-  const [row] = netboxRows([picture(over)], {
+const rowsOf = (over: Partial<NetBoxSnapshot>) => {
+  const [row] = netboxRows([snapshot(over)], {
     labelOf: (_connectionId, subject) => subject.slice(subject.indexOf(':') + 1),
     clustersOf: () => ['lab', 'prod'],
   });
@@ -61,7 +61,7 @@ describe('the rows of the NetBox view', () => {
   });
 
   it('show NetBox as in sync only after a complete and successful comparison', () => {
-    const stateWords = (over: Partial<NetBoxPicture>) => rowsOf(over).state;
+    const stateWords = (over: Partial<NetBoxSnapshot>) => rowsOf(over).state;
     assert.equal(
       stateWords({ difference: null, comparedAtMs: null })?.code,
       netboxViewMessages.notCompared.code,

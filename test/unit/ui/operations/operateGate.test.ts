@@ -16,7 +16,7 @@ const guest = guestSchema.parse({
 });
 
 describe('the checks before an operation', () => {
-  const picture = (fields: object) => ({
+  const snapshot = (fields: object) => ({
     connectionName: 'Office',
     nameCluster: (key: string) => key,
     isOffered: true,
@@ -27,22 +27,22 @@ describe('the checks before an operation', () => {
   });
 
   it('reject missing write access and name the remedy', () => {
-    assert.equal(operateRefusal(picture({}), 'lab'), null);
-    assert.deepEqual(operateRefusal(picture({}), 'prod'), {
+    assert.equal(operateRefusal(snapshot({}), 'lab'), null);
+    assert.deepEqual(operateRefusal(snapshot({}), 'prod'), {
       reason: 'writesOff',
       sentence: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
       remedy: 'turnOnWrites',
     });
     assert.match(
-      operateRefusal(picture({ permissions: ['view'] }), 'lab')?.sentence ?? '',
+      operateRefusal(snapshot({ permissions: ['view'] }), 'lab')?.sentence ?? '',
       messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
     );
     assert.match(
-      operateRefusal({ ...picture({}), isOffered: false }, 'lab')?.sentence ?? '',
+      operateRefusal({ ...snapshot({}), isOffered: false }, 'lab')?.sentence ?? '',
       messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
     );
     assert.equal(
-      operateRefusal({ ...picture({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
+      operateRefusal({ ...snapshot({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
       availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
     );
     assert.equal(operateRefusal(undefined, 'lab'), null, 'the server decides');

@@ -4,7 +4,7 @@ import type { VerbName } from '../../../../src/contract/operate/verbs.ts';
 import type { ActionButton } from '../../../../src/contract/panels.ts';
 import { verbButton } from '../../../../src/domain/text/verbButton.ts';
 import { verbWords } from '../../../../src/domain/text/verbWords.ts';
-import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
+import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { offSentences } from '../../../../src/ui/operations/offWords.ts';
@@ -13,7 +13,7 @@ import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuil
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
-const picture = (fields: object = {}): DeskPicture => ({
+const snapshot = (fields: object = {}): ChangesSnapshot => ({
   ...{
     connectionId: 'demo',
     connectionName: 'Office',
@@ -47,7 +47,7 @@ const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
   const cluster = { ...buildCluster('prod'), isNodeLost: false };
-  const buttons = (guest: object, over: object = {}, poller = picture()) =>
+  const buttons = (guest: object, over: object = {}, poller = snapshot()) =>
     reported(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...over }, poller));
   const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
 
@@ -106,8 +106,8 @@ describe('the buttons of a guest', () => {
     const guest = buildGuest(150, { status: 'unknown', haManaged: 'managed' });
     const offline = { ...cluster, isNodeLost: true };
     const all = [
-      ...guestButtons('guest:demo.prod/150', guest, offline, picture()),
-      ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, picture()),
+      ...guestButtons('guest:demo.prod/150', guest, offline, snapshot()),
+      ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, snapshot()),
     ];
     assert.deepEqual(
       reported(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
@@ -116,26 +116,26 @@ describe('the buttons of a guest', () => {
   });
 
   it('show the reason and the remedy when all of them are disabled', () => {
-    const unwritable = buttons({ status: 'running' }, {}, picture({ writable_clusters: [] }));
+    const unwritable = buttons({ status: 'running' }, {}, snapshot({ writable_clusters: [] }));
     assert.equal(unwritable.at(-1), changeTextMessages.turnOnWrites());
     assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
     const guest = buildGuest(150, { haManaged: 'notManaged' });
-    const ha = (poller: DeskPicture, location = cluster) =>
+    const ha = (poller: ChangesSnapshot, location = cluster) =>
       reported(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
-    assert.deepEqual(ha(picture()), enabled('add_to_ha'));
+    assert.deepEqual(ha(snapshot()), enabled('add_to_ha'));
     assert.deepEqual(
-      ha(picture({ permissions: ['view'] })),
+      ha(snapshot({ permissions: ['view'] })),
       disabled(
         availabilityMessages.missingPermission({ connection: 'Office', permission: 'manage_ha' }),
         'add_to_ha',
       ),
     );
-    assert.deepEqual(ha(picture(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
-    const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, picture({ writes_enabled: false }));
+    assert.deepEqual(ha(snapshot(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
+    const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, snapshot({ writes_enabled: false }));
     assert.deepEqual([quiet?.off, quiet?.isOffSaid], [readOnly, true]);
     const stack = haStackButtons(
       { id: 'cluster:demo.prod', record: cluster },
-      picture({ writes_enabled: false }),
+      snapshot({ writes_enabled: false }),
     );
     assert.deepEqual(reported(stack).slice(-2), [
       ...disabled(readOnly, 'create_ha_rule'),
@@ -146,13 +146,13 @@ describe('the buttons of a guest', () => {
   it("agree with the tooltip of the guest's row", () => {
     const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
     const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
-    const why = (rowId: string, poller: DeskPicture) => {
+    const why = (rowId: string, poller: ChangesSnapshot) => {
       model.setRights('demo', poller);
       return offSentences(model, rowId);
     };
     const titles = (...operations: VerbName[]) =>
       operations.map((operation) => verbWords[operation].title).join(', ');
-    assert.deepEqual(why('guest:demo.prod/101', picture()), []);
+    assert.deepEqual(why('guest:demo.prod/101', snapshot()), []);
     const commands = titles(
       'start',
       'migrate',
@@ -163,14 +163,14 @@ describe('the buttons of a guest', () => {
       'clone',
       'move_disk',
     );
-    assert.deepEqual(why('guest:demo.prod/150', picture()), [
+    assert.deepEqual(why('guest:demo.prod/150', snapshot()), [
       availabilityMessages.someUnavailable({ commands, reason: locked }),
     ]);
     const noneAvailable = [availabilityMessages.noneAvailable({ reason: readOnly })];
     for (const id of ['guest:demo.prod/101', 'node:demo.prod/pve1', 'cluster:demo.prod'])
-      assert.deepEqual(why(id, picture({ writes_enabled: false, permissions: [...all] })), noneAvailable, id);
+      assert.deepEqual(why(id, snapshot({ writes_enabled: false, permissions: [...all] })), noneAvailable, id);
     assert.match(
-      why('node:demo.prod/pve1', picture())[0] ?? '',
+      why('node:demo.prod/pve1', snapshot())[0] ?? '',
       messagePattern(availabilityMessages.someUnavailable, {
         commands: new RegExp(`${titles('reboot_node')}.*`),
         reason: availabilityMessages.missingPermission({ connection: 'Office', permission: 'operate_nodes' }),
