@@ -85,10 +85,10 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
   if (choice.preferred.length === 0) return null;
   const affinity = affinityNodes(input);
   const { together, separate } = affinity;
-  const present = record.node ?? null;
+  const currentNode = record.node ?? null;
 
-  if (preference === 'none' && !config.failback && present !== null && choice.allowed.includes(present))
-    if (together.has(present) || !separate.has(present)) return present;
+  if (preference === 'none' && !config.failback && currentNode !== null && choice.allowed.includes(currentNode))
+    if (together.has(currentNode) || !separate.has(currentNode)) return currentNode;
 
   const nodes = candidateNodes(
     choice,
@@ -97,12 +97,12 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
   );
   const home = record.maintenance_node;
   if (home !== undefined && nodes.includes(home)) return home;
-  if (preference === 'none' && present !== null && nodes.includes(present)) return present;
+  if (preference === 'none' && currentNode !== null && nodes.includes(currentNode)) return currentNode;
 
   // Missing metrics are logged even if there is no node to score.
   const scores = usage.scheduler.scores(sid);
   const sorted = [...nodes].sort((a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || byCodeUnit(a, b));
-  const at = present === null ? -1 : sorted.indexOf(present);
+  const at = currentNode === null ? -1 : sorted.indexOf(currentNode);
   if (preference === 'try-next' && at >= 0 && at < sorted.length - 1) return sorted[at + 1] ?? null;
   return sorted[0] ?? null;
 }

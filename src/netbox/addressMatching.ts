@@ -5,7 +5,7 @@ import type { MatchResults } from './matchResults.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { assigneeOf, fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { VrfChoice, type VrfId, vrfOf } from './vrfChoice.ts';
 import { owned, type WantedObject, type WantedObjects } from './wanted.ts';
 
@@ -15,7 +15,7 @@ const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp
 /** Matches the addresses that nodes and guests report with NetBox's IPAM. Interfaces must be matched first. */
 export class AddressMatching {
   readonly #wanted: WantedObjects;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matching: MatchResults;
   readonly #vrfs: VrfChoice;
   /** VRF of each wanted address that is created or moved to a VRF. */
@@ -23,11 +23,11 @@ export class AddressMatching {
   /** Labels of the interfaces that get an address in this plan, by VRF and host. */
   readonly #holders = new Map<string, string>();
 
-  constructor(wanted: WantedObjects, present: PresentObjects, matching: MatchResults) {
+  constructor(wanted: WantedObjects, actual: ActualObjects, matching: MatchResults) {
     this.#wanted = wanted;
-    this.#present = present;
+    this.#actual = actual;
     this.#matching = matching;
-    this.#vrfs = new VrfChoice(present);
+    this.#vrfs = new VrfChoice(actual);
   }
 
   search(address: WantedObject): Match {
@@ -58,7 +58,7 @@ export class AddressMatching {
   }
 
   /** Returns the address with its VRF. A short host name is omitted if NetBox has the fully qualified one. */
-  resolved(address: WantedObject, object: PresentObject | null): WantedObject {
+  resolved(address: WantedObject, object: ActualObject | null): WantedObject {
     const vrf = this.#chosen.get(address.key);
     const { dns_name: dnsName, ...fields } = address.fields;
     const isQualified = object !== null && textOf(object, 'dns_name').startsWith(`${dnsName?.value}.`);
@@ -76,7 +76,7 @@ export class AddressMatching {
    * Matches an address that is already on its interface. It moves from the global table to a VRF that was configured
    * later, unless that VRF already contains it.
    */
-  #inPlace(address: WantedObject, object: PresentObject, existing: readonly PresentObject[]): Match {
+  #inPlace(address: WantedObject, object: ActualObject, existing: readonly ActualObject[]): Match {
     const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
     if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
       this.#chosen.set(address.key, vrf);
@@ -89,7 +89,7 @@ export class AddressMatching {
    */
   #elsewhere(
     address: WantedObject,
-    twins: readonly PresentObject[],
+    twins: readonly ActualObject[],
     holder: string | undefined,
   ): Match | null {
     const shared = twins.find(
@@ -121,12 +121,12 @@ export class AddressMatching {
   }
 
   /** Whether an address is unassigned, or was assigned by the sync to an interface that no longer has it. */
-  #isFree(object: PresentObject): boolean {
+  #isFree(object: ActualObject): boolean {
     const cardId = fieldOf(object, 'assigned_object_id');
     if (cardId === null) return true;
     const assignee = assigneeOf(object);
     if (assignee === null || this.#matching.ownership(object).origin === 'linked') return false;
-    const owner = this.#present.get(assignee.kind, assignee.id);
+    const owner = this.#actual.get(assignee.kind, assignee.id);
     if (owner !== undefined && this.#matching.subjects.orphanInfo(owner) !== null) return true;
     const cardKey = this.#matching.keyOf(
       assignee.kind === 'vm' ? 'vmInterface' : 'deviceInterface',
@@ -142,7 +142,7 @@ export class AddressMatching {
    * Claims an available address that has no user data or was adopted earlier. Any other address needs an adoption
    * decision.
    */
-  #take(address: WantedObject, object: PresentObject): Match {
+  #take(address: WantedObject, object: ActualObject): Match {
     const { origin } = this.#matching.ownership(object);
     const isAssigned = fieldOf(object, 'assigned_object_id') !== null;
     if (
@@ -167,7 +167,7 @@ export class AddressMatching {
   /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */
   #unlisted(address: WantedObject, vrf: VrfId): Match {
     const host = parseNetwork(String(address.fields.address?.value));
-    const range = this.#present
+    const range = this.#actual
       .all('ipRange')
       .find(
         (object) =>

@@ -1,7 +1,7 @@
 import { held, type Match } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, type PresentObject } from './present.ts';
+import { fieldOf, type ActualObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import {
   atFirst,
@@ -46,7 +46,7 @@ export function memberSite(key: string, wanted: WantedObjects, matching: MatchRe
 /** Returns a cluster, device or VM with the site and tenant that the existing NetBox objects imply. */
 export function placed(
   object: WantedObject,
-  found: PresentObject | null,
+  found: ActualObject | null,
   wanted: WantedObjects,
   matching: MatchResults,
 ): WantedObject {
@@ -99,7 +99,7 @@ export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMa
 /** Returns the site and device of a VM that moves. NetBox rejects values that conflict with the new cluster or device. */
 function movedFields(
   vm: WantedObject,
-  found: PresentObject | null,
+  found: ActualObject | null,
   wanted: WantedObjects,
   matching: MatchResults,
 ): Record<string, WantedField> {

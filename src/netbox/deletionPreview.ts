@@ -5,26 +5,26 @@ import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { DeletionPreview } from './plan.ts';
-import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 
 /** Lists the objects that NetBox deletes along with a VM, and the addresses that must be unassigned first to be kept. */
 export class DeletionPreviews {
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matching: Matching;
-  readonly #addresses: MultiMap<unknown, PresentObject>;
+  readonly #addresses: MultiMap<unknown, ActualObject>;
   /** Parts and plugin records by kind and ID of their VM. */
-  readonly #parts = new MultiMap<string, PresentObject>();
+  readonly #parts = new MultiMap<string, ActualObject>();
 
-  constructor(present: PresentObjects, matching: Matching) {
-    this.#present = present;
+  constructor(actual: ActualObjects, matching: Matching) {
+    this.#actual = actual;
     this.#matching = matching;
-    this.#addresses = addressesByInterface(present);
+    this.#addresses = addressesByInterface(actual);
     for (const kind of ['disk', 'vmInterface', ...pluginKinds] as const)
-      for (const part of present.all(kind))
+      for (const part of actual.all(kind))
         this.#parts.add(`${kind}:${fieldOf(part, 'virtual_machine')}`, part);
   }
 
-  of(vm: PresentObject): DeletionPreview {
+  of(vm: ActualObject): DeletionPreview {
     const cards = this.#parts.get(`vmInterface:${vm.id}`);
     const disks = this.#parts.get(`disk:${vm.id}`);
     const addresses = cards.flatMap(({ id }) => this.#addresses.get(id));
@@ -44,9 +44,9 @@ export class DeletionPreviews {
         ...addresses
           .filter((address) => !preserved.includes(address))
           .map((address) => netboxChangeMessages.ipAddress({ address: textOf(address, 'address') })),
-        ...this.#present.dependentsOf(vm),
+        ...this.#actual.dependentsOf(vm),
         ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
-        ...[...this.#present.unreadDependents]
+        ...[...this.#actual.unreadDependents]
           .sort()
           .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
       ],
@@ -60,10 +60,10 @@ export class DeletionPreviews {
     };
   }
 
-  #describe(part: PresentObject): string {
+  #describe(part: ActualObject): string {
     const isUsers = this.#matching.ownership(part).origin !== 'created';
     const userData = isUsers
-      ? [netboxChangeMessages.originManual(), ...this.#present.dependentsOf(part)]
+      ? [netboxChangeMessages.originManual(), ...this.#actual.dependentsOf(part)]
       : this.#matching.userData(part);
     return `${kindFacts[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
   }

@@ -6,8 +6,8 @@ import {
   assigneeOf,
   hasSyncTag,
   macsOf,
-  type PresentObject,
-  type PresentObjects,
+  type ActualObject,
+  type ActualObjects,
   textOf,
 } from './present.ts';
 
@@ -16,19 +16,19 @@ import {
  * when the token cannot see it.
  */
 export class Evidence {
-  readonly #byShortName = new MultiMap<string, PresentObject>();
+  readonly #byShortName = new MultiMap<string, ActualObject>();
   readonly #byMac = new MultiMap<string, Assignee>();
-  readonly #byHost = new MultiMap<string, PresentObject>();
+  readonly #byHost = new MultiMap<string, ActualObject>();
   readonly #macs = new MultiMap<number, string>();
   /** Owners of parts that a sync created, by kind and lower-case name. */
   readonly #syncedOwners = new MultiMap<string, Assignee>();
 
-  constructor(present: PresentObjects) {
+  constructor(actual: ActualObjects) {
     for (const kind of ['cluster', 'device', 'vm'] as const)
-      for (const object of present.all(kind))
+      for (const object of actual.all(kind))
         this.#byShortName.add(`${kind}:${shortName(textOf(object, 'name'))}`, object);
     for (const kind of ['vmInterface', 'macAddress', 'disk', 'deviceInterface'] as const)
-      for (const part of present.all(kind)) {
+      for (const part of actual.all(kind)) {
         const owner = assigneeOf(part);
         if (owner === null) continue;
         if (hasSyncTag(part)) this.#syncedOwners.add(`${owner.kind}:${owner.name.toLowerCase()}`, owner);
@@ -38,12 +38,12 @@ export class Evidence {
           this.#macs.add(owner.id, mac);
         }
       }
-    for (const address of present.all('ipAddress'))
+    for (const address of actual.all('ipAddress'))
       this.#byHost.add(hostOf(textOf(address, 'address')), address);
   }
 
   /** Returns the objects with this name, ignoring case and domain. */
-  named(kind: string, name: string): readonly PresentObject[] {
+  named(kind: string, name: string): readonly ActualObject[] {
     return this.#byShortName.get(`${kind}:${shortName(name)}`);
   }
 
@@ -57,7 +57,7 @@ export class Evidence {
   }
 
   /** IP address objects for a host, in every VRF. */
-  addresses(host: string): readonly PresentObject[] {
+  addresses(host: string): readonly ActualObject[] {
     return this.#byHost.get(host);
   }
 
@@ -72,7 +72,7 @@ export class Evidence {
   }
 
   /** Whether an object without source info was created by a sync, rather than by a user who added the `proxbox` tag. */
-  wasCreatedBySync(object: PresentObject): boolean {
+  wasCreatedBySync(object: ActualObject): boolean {
     return (
       hasSyncTag(object) &&
       (/^(?:Synced from Proxmox|Proxmox (?:node|cluster|standalone))\b/i.test(

@@ -4,7 +4,7 @@ import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, OrphanedVm, NetBoxPlan } from './plan.ts';
-import { fieldOf, type PresentObjects, tagsOf, textOf } from './present.ts';
+import { fieldOf, type ActualObjects, tagsOf, textOf } from './present.ts';
 import { orphanSlug, orphanTag, orphanTagFields } from './sharedObjects.ts';
 import type { Remark } from './wanted.ts';
 
@@ -14,11 +14,11 @@ const orphanStatus = 'decommissioning';
  * Returns the synced VMs whose guests are missing from their cluster's list. That list omits guests that the token
  * cannot see, so callers must confirm that the VMID is free before acting.
  */
-export function findOrphanedVms(present: PresentObjects, matching: Matching): OrphanedVm[] {
-  const orphanTagId = present.all('tag').find((tag) => textOf(tag, 'slug') === orphanSlug)?.id;
-  const addressRecords = addressRecordsByMachine(present);
-  const previews = new DeletionPreviews(present, matching);
-  return present.all('vm').flatMap((vm): OrphanedVm[] => {
+export function findOrphanedVms(actual: ActualObjects, matching: Matching): OrphanedVm[] {
+  const orphanTagId = actual.all('tag').find((tag) => textOf(tag, 'slug') === orphanSlug)?.id;
+  const addressRecords = addressRecordsByMachine(actual);
+  const previews = new DeletionPreviews(actual, matching);
+  return actual.all('vm').flatMap((vm): OrphanedVm[] => {
     const orphans = matching.subjects.orphanInfo(vm);
     const guest = { cluster: orphans?.cluster ?? '', vmid: Number(orphans?.name) };
     if (orphans === null || !Number.isInteger(guest.vmid)) return [];
@@ -51,8 +51,8 @@ export function findOrphanedVms(present: PresentObjects, matching: Matching): Or
  * Reports the devices of nodes that have left their cluster. The hardware may still exist, so a sweep never changes
  * them.
  */
-export function reportOrphanedDevices(present: PresentObjects, matching: Matching): Remark[] {
-  return present.all('device').flatMap((device): Remark[] => {
+export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): Remark[] {
+  return actual.all('device').flatMap((device): Remark[] => {
     const orphans = matching.subjects.orphanInfo(device);
     if (orphans === null || fieldOf(device, 'cluster') === null) return [];
     const message = orphans.isReplaced

@@ -5,8 +5,8 @@ import {
   hasSyncTag,
   isRecord,
   memoryOf,
-  type PresentObject,
-  type PresentObjects,
+  type ActualObject,
+  type ActualObjects,
   textOf,
 } from './present.ts';
 import { vmidField } from './sharedObjects.ts';
@@ -20,7 +20,7 @@ export type NotedKind = (typeof notedKinds)[number];
 export const replacedSuffix = ' (replaced)';
 
 /** Whether an object is marked as replaced. */
-export function isReplaced(object: PresentObject): boolean {
+export function isReplaced(object: ActualObject): boolean {
   return memoryOf(object)?.id.endsWith(replacedSuffix) === true;
 }
 
@@ -31,23 +31,23 @@ export function ownName(id: string): string {
 
 /** Maps NetBox objects to Proxmox objects, using the links stored by the sync, by another plugin backend or by users. */
 export class Identities {
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #wanted: WantedObjects;
-  readonly #noted = new MultiMap<string, PresentObject>();
+  readonly #noted = new MultiMap<string, ActualObject>();
   /** Local names by kind and ID. */
   readonly #names = new Map<string, string>();
   /** Devices and VMs by kind, NetBox cluster ID and local name. */
-  readonly #members = new MultiMap<string, PresentObject>();
+  readonly #members = new MultiMap<string, ActualObject>();
 
-  constructor(wanted: WantedObjects, present: PresentObjects) {
-    this.#present = present;
+  constructor(wanted: WantedObjects, actual: ActualObjects) {
+    this.#actual = actual;
     this.#wanted = wanted;
     const others = new Map([
-      ...namesIn('deviceState', 'device', 'proxmox_node_name', present),
-      ...namesIn('vmState', 'virtual_machine', 'proxmox_vm_id', present),
+      ...namesIn('deviceState', 'device', 'proxmox_node_name', actual),
+      ...namesIn('vmState', 'virtual_machine', 'proxmox_vm_id', actual),
     ]);
     for (const kind of notedKinds)
-      for (const object of present.all(kind)) {
+      for (const object of actual.all(kind)) {
         const id = memoryOf(object)?.id;
         if (id !== undefined) this.#noted.add(`${kind}:${id}`, object);
         const name =
@@ -62,7 +62,7 @@ export class Identities {
   }
 
   /** Returns the objects whose source info has this key, oldest first. */
-  noted(key: string): readonly PresentObject[] {
+  noted(key: string): readonly ActualObject[] {
     return this.#noted.get(key);
   }
 
@@ -70,28 +70,28 @@ export class Identities {
    * Returns the devices or VMs with this local name in a NetBox cluster, regardless of which backend or configuration
    * synced them.
    */
-  members(kind: NotedKind, clusterId: number, name: string): readonly PresentObject[] {
+  members(kind: NotedKind, clusterId: number, name: string): readonly ActualObject[] {
     return this.#members.get(`${kind}:${clusterId}/${name}`);
   }
 
   /** Returns an object's {@link ownName}, or `null` if none is stored. */
-  nameOf(object: PresentObject): string | null {
+  nameOf(object: ActualObject): string | null {
     return this.#names.get(`${object.kind}:${object.id}`) ?? null;
   }
 
   /** Returns the cluster or device that a plugin record links to. Users can set these links too. */
-  linked({ kind, memory }: WantedObject): PresentObject | undefined {
+  linked({ kind, memory }: WantedObject): ActualObject | undefined {
     if (kind !== 'cluster' && kind !== 'device') return undefined;
-    const id = linkedId(kind, memory?.id ?? '', this.#wanted, this.#present);
-    return id === null ? undefined : this.#present.get(kind, id);
+    const id = linkedId(kind, memory?.id ?? '', this.#wanted, this.#actual);
+    return id === null ? undefined : this.#actual.get(kind, id);
   }
 
   /**
    * Whether a NetBox cluster that was synced under another key may be this cluster, because most of its guests match.
    * The key may have been renamed, or may come from another configuration.
    */
-  mayBe(cluster: WantedObject, object: PresentObject): boolean {
-    const theirs = this.#present
+  mayBe(cluster: WantedObject, object: ActualObject): boolean {
+    const theirs = this.#actual
       .all('vm')
       .filter((vm) => fieldOf(vm, 'cluster') === object.id)
       .map((vm) => ({ vmid: Number(this.nameOf(vm)), name: memoryOf(vm)?.name ?? textOf(vm, 'name') }));
@@ -111,12 +111,12 @@ export function linkedId(
   kind: 'cluster' | 'device',
   id: string,
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): number | null {
   const recordKind = kind === 'cluster' ? 'pluginCluster' : 'pluginNode';
   const fields = wanted.get(`${recordKind}:${id}`)?.fields;
   if (fields === undefined) return null;
-  const record = present
+  const record = actual
     .all(recordKind)
     .find((row) => ['endpoint', 'name'].every((field) => fieldOf(row, field) === fields[field]?.value));
   const link =
@@ -129,17 +129,17 @@ function namesIn(
   kind: 'deviceState' | 'vmState',
   owner: 'device' | 'virtual_machine',
   field: string,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): [string, string][] {
   const ownerKind = owner === 'device' ? 'device' : 'vm';
-  return present.all(kind).flatMap((state): [string, string][] => {
+  return actual.all(kind).flatMap((state): [string, string][] => {
     const name = String(fieldOf(state, field) ?? '');
     return name === '' ? [] : [[`${ownerKind}:${String(fieldOf(state, owner))}`, name]];
   });
 }
 
 /** Earlier versions of the plugin stored the VMID on the VM itself. */
-function vmidOn({ row }: PresentObject): string | undefined {
+function vmidOn({ row }: ActualObject): string | undefined {
   const vmid = isRecord(row.custom_fields) ? row.custom_fields[vmidField] : null;
   return typeof vmid === 'number' ? String(vmid) : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
-import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { isRenumbering } from './renumbering.ts';
 import type { WantedObjects } from './wanted.ts';
 
@@ -16,26 +16,26 @@ type Owner = Pick<Change, 'cluster' | 'subject'>;
  */
 export function findInsideLeftovers(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
 ): Change[] {
   // If a kind could not be read, an unmatched record is not necessarily obsolete.
   const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
-    (kind) => !present.unread.has(kind),
+    (kind) => !actual.unread.has(kind),
   );
-  const reporter = (card: PresentObject | undefined): Owner | undefined => {
+  const reporter = (card: ActualObject | undefined): Owner | undefined => {
     const key = card === undefined ? null : matching.keyOf('vm', Number(fieldOf(card, 'virtual_machine')));
     const vm = wanted.get(key ?? '');
     const isWhole = wanted.get(`vmState:${vm?.memory?.id}`)?.whole.includes('guestInterface') === true;
     return isComparable && isWhole && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
   };
-  const left = (kind: 'guestInterface' | 'guestAddress'): PresentObject[] =>
-    present.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
-  const leaving = leavingAddresses(present, changes);
+  const left = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
+    actual.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
+  const leaving = leavingAddresses(actual, changes);
   return [
     ...left('guestAddress').flatMap((link) => {
-      const owner = leaving.get(fieldOf(link, 'ip_address')) ?? reporter(cardOf(link, present));
+      const owner = leaving.get(fieldOf(link, 'ip_address')) ?? reporter(cardOf(link, actual));
       return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
     ...left('guestInterface').flatMap((card) => {
@@ -47,11 +47,11 @@ export function findInsideLeftovers(
 
 /** Groups the guest address records by the ID of their VM. */
 export function addressRecordsByMachine(
-  present: PresentObjects,
-): ReadonlyMap<unknown, readonly PresentObject[]> {
-  const records = new Map<unknown, PresentObject[]>();
-  for (const link of present.all('guestAddress')) {
-    const card = cardOf(link, present);
+  actual: ActualObjects,
+): ReadonlyMap<unknown, readonly ActualObject[]> {
+  const records = new Map<unknown, ActualObject[]>();
+  for (const link of actual.all('guestAddress')) {
+    const card = cardOf(link, actual);
     const machine = card === undefined ? null : fieldOf(card, 'virtual_machine');
     records.set(machine, [...(records.get(machine) ?? []), link]);
   }
@@ -59,18 +59,18 @@ export function addressRecordsByMachine(
 }
 
 /** Returns the change that removes a guest interface or guest address record. */
-export function removalOf(record: PresentObject, { cluster, subject }: Owner, reason: string): Change {
+export function removalOf(record: ActualObject, { cluster, subject }: Owner, reason: string): Change {
   const { kind, id, row } = record;
   const label = isRecord(row.ip_address) ? String(row.ip_address.address) : textOf(record, 'name');
   return { action: 'remove', kind, key: `${kind}#${id}`, id, cluster, subject, label, reason, fields: [] };
 }
 
-function cardOf(link: PresentObject, present: PresentObjects): PresentObject | undefined {
-  return present.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
+function cardOf(link: ActualObject, actual: ActualObjects): ActualObject | undefined {
+  return actual.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
 }
 
 /** Returns the changes that move, renumber or remove an address (also with its interface), by address ID. */
-function leavingAddresses(present: PresentObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
+function leavingAddresses(actual: ActualObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
   const leaving = new Map<unknown, Owner>();
   const cards = new Map<unknown, Owner>();
   for (const change of changes) {
@@ -79,7 +79,7 @@ function leavingAddresses(present: PresentObjects, changes: readonly Change[]): 
     const isMoved = fields.some((one) => one.field === 'assigned_object_id' || isRenumbering(one));
     if (kind === 'ipAddress' && (action === 'remove' || isMoved)) leaving.set(id, change);
   }
-  for (const address of present.all('ipAddress')) {
+  for (const address of actual.all('ipAddress')) {
     const isOfGuest = fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface';
     const removal = isOfGuest ? cards.get(fieldOf(address, 'assigned_object_id')) : undefined;
     if (removal !== undefined) leaving.set(address.id, removal);

@@ -1,6 +1,6 @@
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import { fieldOf, isRecord, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import { fact, isRef, owned, type Ref, type WantedObject, type WantedObjects, whereEmpty } from './wanted.ts';
 
@@ -20,7 +20,7 @@ export function wantedVlan(
 }
 
 /** Returns the VID of an interface's untagged VLAN in NetBox, or `null` if it has none. */
-export function vidOf(card: PresentObject | null): unknown {
+export function vidOf(card: ActualObject | null): unknown {
   const vlan = card?.row.untagged_vlan;
   return isRecord(vlan) ? vlan.vid : null;
 }
@@ -28,14 +28,14 @@ export function vidOf(card: PresentObject | null): unknown {
 /** Returns the VIDs to query. The list is empty if every interface already has its desired VID. */
 export function vidsToQuery(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
   const vids = new Set(wanted.ofKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
   const isDue = interfaceKinds.some(([kind, field, ownerKind]) => {
     const standing = new Set(
-      present.all(kind).map((card) => {
-        const owner = present.get(ownerKind, Number(fieldOf(card, field)));
+      actual.all(kind).map((card) => {
+        const owner = actual.get(ownerKind, Number(fieldOf(card, field)));
         const id = owner === undefined ? '' : memoryOf(owner)?.id;
         const match = subjects.of(`${ownerKind}:${id}`);
         const name = recordedOwnership(card)?.part ?? textOf(card, 'name');
@@ -67,7 +67,7 @@ export function withoutVlan(card: WantedObject): WantedObject {
 }
 
 /** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
-export function untagged(card: WantedObject, found: PresentObject, ownership: Ownership): WantedObject {
+export function untagged(card: WantedObject, found: ActualObject, ownership: Ownership): WantedObject {
   if (!ownsField(ownership, found, 'untagged_vlan')) return card;
   return { ...card, fields: { ...card.fields, mode: owned(null), untagged_vlan: owned(null) } };
 }

@@ -3,7 +3,7 @@ import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
-import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { Remark, WantedObject, WantedObjects } from './wanted.ts';
 
 /** The parts that can become obsolete, children first, with their owner field. */
@@ -23,14 +23,14 @@ export interface Leftovers {
 /** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
 export function findLeftovers(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   matching: MatchResults,
 ): Leftovers {
   const removals: Change[] = [];
   const remarks: Remark[] = [];
-  const addresses = addressesByInterface(present);
+  const addresses = addressesByInterface(actual);
   for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
-    for (const object of present.all(kind)) {
+    for (const object of actual.all(kind)) {
       const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, wanted, matching);
       if (owner === undefined || !isKnownCompletely(kind, object, owner, wanted)) continue;
       const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
@@ -47,7 +47,7 @@ export function findLeftovers(
       }
       const userData = [
         ...matching.userData(object),
-        ...(kind === 'vmInterface' ? attachedData(object, addresses.get(object.id), present, matching) : []),
+        ...(kind === 'vmInterface' ? attachedData(object, addresses.get(object.id), actual, matching) : []),
       ];
       if (userData.length > 0)
         remarks.push({
@@ -72,21 +72,21 @@ export function findLeftovers(
 }
 
 /** Groups the addresses of VM interfaces by interface ID. */
-export function addressesByInterface(present: PresentObjects): MultiMap<unknown, PresentObject> {
-  const addresses = new MultiMap<unknown, PresentObject>();
-  for (const address of present.all('ipAddress'))
+export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, ActualObject> {
+  const addresses = new MultiMap<unknown, ActualObject>();
+  for (const address of actual.all('ipAddress'))
     if (fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface')
       addresses.add(fieldOf(address, 'assigned_object_id'), address);
   return addresses;
 }
 
 /** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
-export function hasUnreadAddresses(card: PresentObject, read: readonly PresentObject[]): boolean {
+export function hasUnreadAddresses(card: ActualObject, read: readonly ActualObject[]): boolean {
   const count = fieldOf(card, 'count_ipaddresses');
   return typeof count !== 'number' || count > read.length;
 }
 
-function ownerOf(kind: PartKind, object: PresentObject, wanted: WantedObjects, matching: MatchResults) {
+function ownerOf(kind: PartKind, object: ActualObject, wanted: WantedObjects, matching: MatchResults) {
   if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
     return undefined;
   const id = Number(fieldOf(object, parts[kind].owner));
@@ -99,7 +99,7 @@ function ownerOf(kind: PartKind, object: PresentObject, wanted: WantedObjects, m
  */
 function isKnownCompletely(
   kind: PartKind,
-  object: PresentObject,
+  object: ActualObject,
   owner: WantedObject,
   wanted: WantedObjects,
 ): boolean {
@@ -113,9 +113,9 @@ function isKnownCompletely(
 
 /** Lists the user data that NetBox would delete or unlink together with an interface. */
 function attachedData(
-  card: PresentObject,
-  addresses: readonly PresentObject[],
-  present: PresentObjects,
+  card: ActualObject,
+  addresses: readonly ActualObject[],
+  actual: ActualObjects,
   matching: MatchResults,
 ): string[] {
   const hasUserAddress =
@@ -125,7 +125,7 @@ function attachedData(
         matching.keyOf('ipAddress', address.id) === null &&
         (matching.ownership(address).origin !== 'created' || matching.userData(address).length > 0),
     );
-  const isNamed = present
+  const isNamed = actual
     .all('vmInterface')
     .some((other) => fieldOf(other, 'parent') === card.id || fieldOf(other, 'bridge') === card.id);
   return [
@@ -135,8 +135,8 @@ function attachedData(
 }
 
 function cascadeOf(
-  object: PresentObject,
-  addresses: readonly PresentObject[],
+  object: ActualObject,
+  addresses: readonly ActualObject[],
   matching: MatchResults,
 ): string[] {
   if (object.kind !== 'vmInterface') return [];

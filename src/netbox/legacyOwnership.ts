@@ -7,7 +7,7 @@ import {
   hasSyncTag,
   isRecord,
   memoryOf,
-  type PresentObject,
+  type ActualObject,
   textOf,
 } from './present.ts';
 import { legacyVlanField, memoryField } from './sharedObjects.ts';
@@ -19,7 +19,7 @@ import { fingerprintOf } from './valueFingerprint.ts';
  * backend wrote. An upgrade therefore writes nothing: the record is stored with the object's next change. In case of
  * doubt, a value belongs to the user.
  */
-export function inferredOwnership(object: PresentObject, dnsNames: ReadonlySet<unknown>): Ownership {
+export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<unknown>): Ownership {
   const memory = memoryOf(object);
   const isSynced = memory !== null || hasSyncTag(object);
   const origin = memory?.adopted === true ? 'adopted' : isSynced ? 'created' : 'linked';
@@ -32,7 +32,7 @@ export function inferredOwnership(object: PresentObject, dnsNames: ReadonlySet<u
   };
 }
 
-function writtenValues(object: PresentObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
+function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
   const ifOurs = (name: string, isOurs: (text: string) => boolean): Record<string, string> => {
     const text = textOf(object, name);
     return text !== '' && isOurs(text) ? { [name]: text } : {};
@@ -66,14 +66,14 @@ function writtenValues(object: PresentObject, dnsNames: ReadonlySet<unknown>): R
   }
 }
 
-function vlanValues(object: PresentObject): Record<string, unknown> {
+function vlanValues(object: ActualObject): Record<string, unknown> {
   const vid = customValuesOf(object)[legacyVlanField];
   const vlan = object.row.untagged_vlan;
   if (vid == null || !isRecord(vlan) || vlan.vid !== vid) return {};
   return { untagged_vlan: vid, ...(fieldOf(object, 'mode') === 'access' ? { mode: 'access' } : {}) };
 }
 
-function legacyNote(object: PresentObject): Readonly<Record<string, unknown>> {
+function legacyNote(object: ActualObject): Readonly<Record<string, unknown>> {
   const note = customValuesOf(object)[memoryField];
   return isRecord(note) ? note : {};
 }

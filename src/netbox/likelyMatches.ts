@@ -2,7 +2,7 @@ import type { Evidence } from './evidence.ts';
 import { isSameName } from './hostNames.ts';
 import type { Identities } from './identities.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { assigneeOf, fieldOf, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** A rule that finds NetBox objects which probably represent a desired object. */
@@ -10,19 +10,19 @@ export interface Clue {
   /** Describes the origin of a match that has a different name in NetBox. */
   readonly describe: (params: { readonly name: string }) => string;
   /** @param clusterId the NetBox cluster of the desired device or VM, or `null` if it does not exist yet */
-  find(wanted: WantedObject, clusterId: number | null): readonly PresentObject[];
+  find(wanted: WantedObject, clusterId: number | null): readonly ActualObject[];
 }
 
 interface Sources {
   readonly wanted: WantedObjects;
-  readonly present: PresentObjects;
+  readonly actual: ActualObjects;
   readonly evidence: Evidence;
   readonly identities: Identities;
 }
 
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
 export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): Clue[] {
-  const { present, evidence } = sources;
+  const { actual, evidence } = sources;
   const named = (isExact: boolean): Clue['find'] => {
     return (wanted, clusterId) =>
       namesOf(wanted)
@@ -60,7 +60,7 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
     find: ({ identity }) =>
       evidence
         .withMacs(identity?.macs ?? [])
-        .flatMap(({ id }) => present.get('vm', id) ?? [])
+        .flatMap(({ id }) => actual.get('vm', id) ?? [])
         .filter(isUnnoted),
   };
   // Guests share addresses and get them from DHCP, so a name is stronger evidence than an address.
@@ -76,11 +76,11 @@ export function namesOf({ kind, label, memory }: WantedObject): string[] {
   return other === undefined || other === '' || other === label ? [label] : [label, other];
 }
 
-function isUnnoted(object: PresentObject): boolean {
+function isUnnoted(object: ActualObject): boolean {
   return memoryOf(object) === null;
 }
 
-function isNear(object: PresentObject, clusterId: number | null): boolean {
+function isNear(object: ActualObject, clusterId: number | null): boolean {
   const cluster = fieldOf(object, 'cluster');
   return cluster === null || cluster === clusterId;
 }
@@ -92,13 +92,13 @@ function isNear(object: PresentObject, clusterId: number | null): boolean {
 function ownersOfAddresses(
   { kind, identity }: WantedObject,
   clusterId: number | null,
-  { present, evidence }: Sources,
-): PresentObject[] {
+  { actual, evidence }: Sources,
+): ActualObject[] {
   return (identity?.hosts ?? [])
     .flatMap((host) => evidence.addresses(host))
     .flatMap((address) => {
       const assignee = assigneeOf(address);
-      const owner = assignee?.kind === kind ? present.get(kind, assignee.id) : undefined;
+      const owner = assignee?.kind === kind ? actual.get(kind, assignee.id) : undefined;
       if (owner === undefined || !isUnnoted(owner)) return [];
       const isPrimary = ['primary_ip4', 'primary_ip6'].some((name) => fieldOf(owner, name) === address.id);
       const isMember = clusterId !== null && fieldOf(owner, 'cluster') === clusterId;
@@ -109,15 +109,15 @@ function ownersOfAddresses(
 }
 
 /** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
-function clustersWithMembers(cluster: WantedObject, sources: Sources): PresentObject[] {
-  const { wanted, present, evidence } = sources;
+function clustersWithMembers(cluster: WantedObject, sources: Sources): ActualObject[] {
+  const { wanted, actual, evidence } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
     const members = wanted.ofKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
       const twins = [
         ...namesOf(member).flatMap((name) => evidence.named(kind, name)),
-        ...evidence.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => present.get('vm', id) ?? []),
+        ...evidence.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];
       for (const id of new Set(twins.map((twin) => fieldOf(twin, 'cluster'))))
@@ -126,7 +126,7 @@ function clustersWithMembers(cluster: WantedObject, sources: Sources): PresentOb
     return [...votes]
       .filter(([, count]) => count * 2 > members.length && (kind === 'device' || count >= 2))
       .sort(([, a], [, b]) => b - a)
-      .flatMap(([id]) => present.get('cluster', Number(id)) ?? [])
+      .flatMap(([id]) => actual.get('cluster', Number(id)) ?? [])
       .filter(isUnnoted);
   });
 }

@@ -3,7 +3,7 @@ import { isSameName } from './hostNames.ts';
 import { linkedId, type NotedKind } from './identities.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
-import { assigneeOf, fieldOf, memoryOf, type PresentObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, memoryOf, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
@@ -12,10 +12,10 @@ import type { WantedObject, WantedObjects } from './wanted.ts';
  * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired
  * cluster.
  */
-export function clusterIds(wanted: WantedObjects, present: PresentObjects): number[] {
+export function clusterIds(wanted: WantedObjects, actual: ActualObjects): number[] {
   const clusters = wanted.ofKind('cluster');
-  const linked = new Set(linkedIds('cluster', wanted, present));
-  return present
+  const linked = new Set(linkedIds('cluster', wanted, actual));
+  return actual
     .all('cluster')
     .filter(
       (object) =>
@@ -30,10 +30,10 @@ export function clusterIds(wanted: WantedObjects, present: PresentObjects): numb
 export function linkedIds(
   kind: 'cluster' | 'device',
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): number[] {
-  return unnoted(kind, wanted, present).flatMap(
-    ({ memory }) => linkedId(kind, memory?.id ?? '', wanted, present) ?? [],
+  return unnoted(kind, wanted, actual).flatMap(
+    ({ memory }) => linkedId(kind, memory?.id ?? '', wanted, actual) ?? [],
   );
 }
 
@@ -61,7 +61,7 @@ export function unidentified(
 export function hintedIds(
   kind: 'device' | 'vm',
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
   const owners = unidentified(kind, wanted, subjects).flatMap((object) => [
@@ -71,15 +71,15 @@ export function hintedIds(
   return [
     ...new Set(
       owners
-        .filter((owner) => owner.kind === kind && present.get(kind, owner.id) === undefined)
+        .filter((owner) => owner.kind === kind && actual.get(kind, owner.id) === undefined)
         .map(({ id }) => id),
     ),
   ];
 }
 
 /** Returns the desired objects that no source info in NetBox refers to. */
-export function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): WantedObject[] {
-  const noted = new Set(present.all(kind).map((object) => memoryOf(object)?.id));
+export function unnoted(kind: NotedKind, wanted: WantedObjects, actual: ActualObjects): WantedObject[] {
+  const noted = new Set(actual.all(kind).map((object) => memoryOf(object)?.id));
   return wanted.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
 }
 
@@ -89,12 +89,12 @@ export function unnoted(kind: NotedKind, wanted: WantedObjects, present: Present
  */
 export function namesNewThings(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   subjects: SubjectMatching,
 ): boolean {
   return (
     (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, wanted, subjects).length > 0) ||
-    isListNeeded('deviceType', wanted, present) ||
+    isListNeeded('deviceType', wanted, actual) ||
     wanted.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
   );
 }
@@ -102,11 +102,11 @@ export function namesNewThings(
 /** Returns the desired addresses that have not been found on their device or VM. */
 export function addressesToQuery(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   subjects: SubjectMatching,
 ): WantedObject[] {
   const placed = new Set(
-    present.all('ipAddress').map((address) => {
+    actual.all('ipAddress').map((address) => {
       const owner = assigneeOf(address);
       return `${hostOf(textOf(address, 'address'))} ${owner?.kind} ${owner?.id}`;
     }),
@@ -141,17 +141,17 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 };
 
 /** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
-export function recordKindsToQuery(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
+export function recordKindsToQuery(wanted: WantedObjects, actual: ActualObjects): NetBoxKind[] {
   if (wanted.ofKind('pluginCluster').length === 0) return [];
-  const hasClusters = clusterIds(wanted, present).length > 0 || present.wasRequested('vmInterface');
+  const hasClusters = clusterIds(wanted, actual).length > 0 || actual.wasRequested('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
-    owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
+    owner === undefined || hasClusters || (owner !== 'cluster' && actual.all(owner).length > 0);
   // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
   const seesBackups =
     wanted.ofKind('backup').length > 0 ||
     wanted.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
   return pluginKinds.filter(
-    (kind) => !present.wasRequested(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
+    (kind) => !actual.wasRequested(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
   );
 }
 
@@ -166,15 +166,15 @@ const counts = {
 export function ownersOfUnreadParts(
   kind: keyof typeof counts,
   owners: Readonly<Record<'device' | 'vm', readonly number[]>>,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): number[] {
   const { ownerKind, count, owner } = counts[kind];
   const read = new Map<unknown, number>();
-  for (const part of present.all(kind)) {
+  for (const part of actual.all(kind)) {
     const id = fieldOf(part, owner);
     read.set(id, (read.get(id) ?? 0) + 1);
   }
   return owners[ownerKind].filter(
-    (id) => Number(present.get(ownerKind, id)?.row[count]) > (read.get(id) ?? 0),
+    (id) => Number(actual.get(ownerKind, id)?.row[count]) > (read.get(id) ?? 0),
   );
 }

@@ -1,11 +1,11 @@
 import type { Message } from '../base/messageCatalog.ts';
-import type { PresentObject } from './present.ts';
+import type { ActualObject } from './present.ts';
 
 /** The result of searching NetBox for a desired object. */
 export type Match =
   | {
       readonly state: 'found';
-      readonly object: PresentObject;
+      readonly object: ActualObject;
       /** True if a user entered the object and adopts it in this run. */
       readonly isAdopted: boolean;
       /** The object's origin, if the match results from an adoption decision. */
@@ -17,7 +17,7 @@ export type Match =
       readonly ifRefused?: string;
     }
   /** NetBox has a likely match. Nothing is written or derived until a user decides. */
-  | { readonly state: 'question'; readonly object: PresentObject; readonly why: string }
+  | { readonly state: 'question'; readonly object: ActualObject; readonly why: string }
   /** The object cannot be written until a user resolves the problem. */
   | { readonly state: 'blocked'; readonly why: Message }
   /** The object is intentionally not written, and is reported in a remark. */
@@ -29,7 +29,7 @@ export const missing: Match = { state: 'missing' };
 export const held: Match = { state: 'held' };
 
 /** Returns the match for an object, or {@link missing} if there is none. */
-export function found(object: PresentObject | undefined, isAdopted = false): Match {
+export function found(object: ActualObject | undefined, isAdopted = false): Match {
   return object === undefined ? missing : { state: 'found', object, isAdopted };
 }
 

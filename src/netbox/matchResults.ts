@@ -1,7 +1,7 @@
 import type { NetBoxKind } from './kinds.ts';
 import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { PresentObject } from './present.ts';
+import type { ActualObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import type { WantedObject } from './wanted.ts';
 
@@ -12,9 +12,9 @@ export interface MatchResults {
   of(key: string): Match;
   idOf(key: string): number | null;
   keyOf(kind: NetBoxKind, id: number): string | null;
-  objectOf(key: string | null): PresentObject | null;
-  isClaimed(object: PresentObject): boolean;
-  ownership(object: PresentObject): Ownership;
-  userData(object: PresentObject): string[];
-  linked(wanted: WantedObject, part: PresentObject): Match;
+  objectOf(key: string | null): ActualObject | null;
+  isClaimed(object: ActualObject): boolean;
+  ownership(object: ActualObject): Ownership;
+  userData(object: ActualObject): string[];
+  linked(wanted: WantedObject, part: ActualObject): Match;
 }

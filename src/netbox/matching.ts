@@ -8,7 +8,7 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
-import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { memoryField } from './sharedObjects.ts';
 import { SubjectMatching } from './subjectMatching.ts';
 import { userDataOf } from './userData.ts';
@@ -22,24 +22,24 @@ export class Matching implements MatchResults {
   readonly subjects: SubjectMatching;
   readonly addresses: AddressMatching;
   readonly #parts: PartMatching;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matches: Map<string, Match>;
   /** Keys of the desired objects, by the kind and ID of their match. */
   readonly #taken = new Map<string, string>();
-  readonly #awaitingAdoption = new Set<PresentObject>();
-  readonly #records = new Map<NetBoxKind, ReadonlyMap<string, PresentObject>>();
+  readonly #awaitingAdoption = new Set<ActualObject>();
+  readonly #records = new Map<NetBoxKind, ReadonlyMap<string, ActualObject>>();
   /** Objects by kind and field, then by the field's lower-case value. */
-  readonly #texts = new Map<string, ReadonlyMap<string, readonly PresentObject[]>>();
+  readonly #texts = new Map<string, ReadonlyMap<string, readonly ActualObject[]>>();
   readonly #dnsNames: ReadonlySet<unknown>;
 
-  constructor(wanted: WantedObjects, present: PresentObjects, options: MatchOptions) {
+  constructor(wanted: WantedObjects, assignedTypes: ActualObjects, options: MatchOptions) {
     this.options = options;
-    this.#present = present;
+    this.#actual = assignedTypes;
     this.#dnsNames = new Set(wanted.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
-    this.subjects = new SubjectMatching(wanted, present, options);
+    this.subjects = new SubjectMatching(wanted, assignedTypes, options);
     this.#matches = withoutUndecidedSites(wanted, this.subjects);
-    this.#parts = new PartMatching(wanted, present, this);
-    this.addresses = new AddressMatching(wanted, present, this);
+    this.#parts = new PartMatching(wanted, assignedTypes, this);
+    this.addresses = new AddressMatching(wanted, assignedTypes, this);
   }
 
   /**
@@ -50,7 +50,7 @@ export class Matching implements MatchResults {
   find(object: WantedObject, search = (wanted: WantedObject): Match => this.#search(wanted)): Match {
     const known = this.#matches.get(object.key);
     if (known !== undefined) return known;
-    const isHeld = this.#present.unread.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
+    const isHeld = this.#actual.unread.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
     const match = isHeld ? held : (this.#withoutMemory(object) ?? search(object));
     this.#matches.set(object.key, match);
     if (match.state === 'found') this.#taken.set(`${object.kind}:${match.object.id}`, object.key);
@@ -59,7 +59,7 @@ export class Matching implements MatchResults {
   }
 
   /** Assigns a NetBox object to a desired object that had no match. */
-  take(key: string, object: PresentObject): void {
+  take(key: string, object: ActualObject): void {
     this.#matches.set(key, found(object));
     this.#taken.set(`${object.kind}:${object.id}`, key);
   }
@@ -81,30 +81,30 @@ export class Matching implements MatchResults {
   }
 
   /** Returns the NetBox object that matches a key. */
-  objectOf(key: string | null): PresentObject | null {
+  objectOf(key: string | null): ActualObject | null {
     const match = this.of(key ?? '');
     return match.state === 'found' ? match.object : null;
   }
 
   /** Whether an object is matched or awaits an adoption decision. */
-  isClaimed(object: PresentObject): boolean {
+  isClaimed(object: ActualObject): boolean {
     return this.keyOf(object.kind, object.id) !== null || this.#awaitingAdoption.has(object);
   }
 
-  ownership(object: PresentObject): Ownership {
+  ownership(object: ActualObject): Ownership {
     return ownershipOf(object, this.#dnsNames);
   }
 
   /** See {@link userDataOf}. */
-  userData(object: PresentObject): string[] {
-    return userDataOf(object, this.ownership(object), this.#present);
+  userData(object: ActualObject): string[] {
+    return userDataOf(object, this.ownership(object), this.#actual);
   }
 
   /**
    * Returns the match for an existing part. It needs no question, because the part remains the user's unless it is
    * adopted by name.
    */
-  linked({ key }: WantedObject, part: PresentObject): Match {
+  linked({ key }: WantedObject, part: ActualObject): Match {
     return found(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
   }
 
@@ -149,7 +149,7 @@ export class Matching implements MatchResults {
         (typeof name === 'string' ? this.#withText(wanted.kind, field, name)[0] : undefined),
     );
     // Sites are read only when an object is created in one.
-    return match.state === 'missing' && wanted.isExpected && this.#present.wasRequested(wanted.kind)
+    return match.state === 'missing' && wanted.isExpected && this.#actual.wasRequested(wanted.kind)
       ? {
           state: 'blocked',
           why: netboxFindingMessages.configuredObjectMissing.message({ kind: wanted.kind, slug }),
@@ -158,11 +158,11 @@ export class Matching implements MatchResults {
   }
 
   /** Returns the objects whose field has this value, ignoring case, ordered by ID. */
-  #withText(kind: NetBoxKind, field: string, text: string): readonly PresentObject[] {
+  #withText(kind: NetBoxKind, field: string, text: string): readonly ActualObject[] {
     let known = this.#texts.get(`${kind} ${field}`);
     if (known === undefined) {
-      const objects = new Map<string, PresentObject[]>();
-      for (const object of this.#present.all(kind)) {
+      const objects = new Map<string, ActualObject[]>();
+      for (const object of this.#actual.all(kind)) {
         const key = textOf(object, field).toLowerCase();
         const others = objects.get(key);
         if (others === undefined) objects.set(key, [object]);
@@ -195,11 +195,11 @@ export class Matching implements MatchResults {
     return standing === null || (isRef(card) && standing === this.idOf(card.ref)) ? match : missing;
   }
 
-  #recordsOf(kind: NetBoxKind, by: readonly string[]): ReadonlyMap<string, PresentObject> {
+  #recordsOf(kind: NetBoxKind, by: readonly string[]): ReadonlyMap<string, ActualObject> {
     const known = this.#records.get(kind);
     if (known !== undefined) return known;
     const records = new Map(
-      this.#present
+      this.#actual
         .all(kind)
         .map((object) => [JSON.stringify(by.map((field) => fieldOf(object, field))), object] as const),
     );
@@ -209,10 +209,10 @@ export class Matching implements MatchResults {
 
   #customField(wanted: WantedObject): Match {
     // No field refers to a custom field by ID, so a placeholder is enough.
-    if (!this.#present.wasRequested('customField') && isInUse(wanted, this.#present))
+    if (!this.#actual.wasRequested('customField') && isInUse(wanted, this.#actual))
       return found({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = wanted.fields;
-    const object = this.#present.all('customField').find((field) => textOf(field, 'name') === name?.value);
+    const object = this.#actual.all('customField').find((field) => textOf(field, 'name') === name?.value);
     if (object === undefined) return missing;
     if (fieldOf(object, 'type') !== type?.value)
       return {
@@ -222,9 +222,9 @@ export class Matching implements MatchResults {
           type: textOf(object, 'type'),
         }),
       };
-    const present = fieldOf(object, 'object_types');
+    const assignedTypes = fieldOf(object, 'object_types');
     const lacking = (Array.isArray(types?.value) ? types.value : []).filter(
-      (objectType) => Array.isArray(present) && !present.includes(objectType),
+      (objectType) => Array.isArray(assignedTypes) && !assignedTypes.includes(objectType),
     );
     return lacking.length === 0
       ? found(object)

@@ -1,6 +1,6 @@
 import type { Matching } from './matching.ts';
 import type { Change, Release } from './plan.ts';
-import { fieldOf, type PresentObjects } from './present.ts';
+import { fieldOf, type ActualObjects } from './present.ts';
 import type { WantedObjects } from './wanted.ts';
 
 /** Whether an address now belongs to an owner other than the one with this key. */
@@ -18,7 +18,7 @@ export function movesAway(
 /** Returns the primary addresses that must be cleared because the plan assigns them to another owner. */
 export function findReleases(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
 ): Release[] {
@@ -32,7 +32,7 @@ export function findReleases(
   );
   if (moved.size === 0) return [];
   return (['device', 'vm'] as const).flatMap((kind) =>
-    present.all(kind).flatMap((owner) =>
+    actual.all(kind).flatMap((owner) =>
       (['primary_ip4', 'primary_ip6'] as const).flatMap((field): Release[] => {
         const addressId = fieldOf(owner, field);
         return typeof addressId === 'number' &&

@@ -2,7 +2,7 @@ import type { Message } from '../base/messageCatalog.ts';
 import { isSameName } from './hostNames.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { isRef, type WantedObject } from './wanted.ts';
 
 /** Maximum name lengths in NetBox, in characters. */
@@ -28,18 +28,18 @@ export interface GivenName {
 export class Naming {
   readonly #taken = new Map<string, Set<string>>();
   readonly #matching: Matching;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
 
-  constructor(present: PresentObjects, matching: Matching) {
-    this.#present = present;
+  constructor(actual: ActualObjects, matching: Matching) {
+    this.#actual = actual;
     this.#matching = matching;
   }
 
-  nameFor(wanted: WantedObject & { readonly kind: NamedKind }, present: PresentObject | null): GivenName {
+  nameFor(wanted: WantedObject & { readonly kind: NamedKind }, actual: ActualObject | null): GivenName {
     const proxmoxName = wanted.memory?.label ?? wanted.memory?.name ?? '';
-    if (present !== null) {
-      const standing = textOf(present, 'name');
-      const noted = memoryOf(present);
+    if (actual !== null) {
+      const standing = textOf(actual, 'name');
+      const noted = memoryOf(actual);
       // The template that produced the name is not available in this run.
       if (noted?.label !== undefined && wanted.memory?.label === undefined)
         return { name: standing, why: null };
@@ -49,20 +49,20 @@ export class Naming {
       const limit = maxLength[wanted.kind];
       const whole = numbered(wanted.label, 1, limit);
       const isNumbered = standing.toLowerCase() !== whole.toLowerCase();
-      const isFree = isNumbered && !this.#namesBeside(wanted, present).has(whole.toLowerCase());
+      const isFree = isNumbered && !this.#namesBeside(wanted, actual).has(whole.toLowerCase());
       const isRespelled = standing !== last && isSameName(standing, last);
       if (isRespelled || !isMadeFrom(standing, last, limit) || (isCalledTheSame && !isFree))
         return { name: standing, why: null };
     }
-    return this.#freeName(wanted, wanted.label, present);
+    return this.#freeName(wanted, wanted.label, actual);
   }
 
   #freeName(
     wanted: WantedObject & { readonly kind: NamedKind },
     requestedName: string,
-    present: PresentObject | null,
+    actual: ActualObject | null,
   ): GivenName {
-    const taken = this.#namesBeside(wanted, present);
+    const taken = this.#namesBeside(wanted, actual);
     const limit = maxLength[wanted.kind];
     for (let number = 1; ; number += 1) {
       const name = numbered(requestedName, number, limit);
@@ -79,7 +79,7 @@ export class Naming {
   }
 
   /** Returns the names in use: VM names within the cluster, device names within the site, or all cluster names. */
-  #namesBeside(wanted: WantedObject, present: PresentObject | null): Set<string> {
+  #namesBeside(wanted: WantedObject, actual: ActualObject | null): Set<string> {
     const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[wanted.kind];
     const place = field === undefined ? undefined : wanted.fields[field]?.value;
     const id = isRef(place) ? this.#matching.idOf(place.ref) : (place ?? null);
@@ -87,9 +87,9 @@ export class Naming {
     const known = this.#taken.get(`${wanted.kind} ${key}`);
     if (known !== undefined) return known;
     const names = new Set(
-      this.#present
+      this.#actual
         .all(wanted.kind)
-        .filter((object) => object !== present && (field === undefined || fieldOf(object, field) === id))
+        .filter((object) => object !== actual && (field === undefined || fieldOf(object, field) === id))
         .map((object) => textOf(object, 'name').toLowerCase()),
     );
     this.#taken.set(`${wanted.kind} ${key}`, names);

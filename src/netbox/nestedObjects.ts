@@ -4,8 +4,8 @@ import {
   fieldOf,
   isRecord,
   memoryOf,
-  type PresentObject,
-  type PresentObjects,
+  type ActualObject,
+  type ActualObjects,
   textOf,
 } from './present.ts';
 import { customFieldNames, discoveryTags, orphanTag, noColor } from './sharedObjects.ts';
@@ -28,10 +28,10 @@ const kindsOfTypes = new Map<string, NetBoxKind>(
 );
 
 /** Collects nested tags, types and roles from the rows that were read, which avoids requesting their lists. */
-export function takeNestedObjects(present: PresentObjects): void {
-  const rows = nestingKinds.flatMap((kind) => present.all(kind).map(({ row }) => row));
+export function takeNestedObjects(actual: ActualObjects): void {
+  const rows = nestingKinds.flatMap((kind) => actual.all(kind).map(({ row }) => row));
   for (const [kind, field] of Object.entries(nestingFields))
-    present.addNested(
+    actual.addNested(
       kind as NetBoxKind,
       rows.flatMap((row) => row[field]),
     );
@@ -41,31 +41,31 @@ export function takeNestedObjects(present: PresentObjects): void {
 export function isListNeeded(
   kind: keyof typeof nestingFields | 'customField',
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): boolean {
-  if (present.wasRequested(kind)) return false;
+  if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
-    return hasForeignFields(present) || !wanted.ofKind(kind).every((field) => isInUse(field, present));
-  if (kind === 'tag' && needsTagDetails(wanted, present)) return true;
+    return hasForeignFields(actual) || !wanted.ofKind(kind).every((field) => isInUse(field, actual));
+  if (kind === 'tag' && needsTagDetails(wanted, actual)) return true;
   // The plugin refers to roles by ID, but the report shows their names.
   const isUnnamed = ({ fields: { role } }: WantedObject): boolean =>
-    typeof role?.value === 'number' && present.get('role', role.value) === undefined;
+    typeof role?.value === 'number' && actual.get('role', role.value) === undefined;
   if (kind === 'role' && wanted.ofKind('vm').some(isUnnamed)) return true;
-  const slugs = new Set<unknown>(present.all(kind).map((object) => textOf(object, 'slug')));
+  const slugs = new Set<unknown>(actual.all(kind).map((object) => textOf(object, 'slug')));
   return wanted
     .ofKind(kind)
     .some(
       ({ key, fields }) =>
         !slugs.has(fields.slug?.value) &&
         !discoveryTags.includes(key) &&
-        (key !== orphanTag || mayHaveOrphans(wanted, present)),
+        (key !== orphanTag || mayHaveOrphans(wanted, actual)),
     );
 }
 
 /** Defaults of users' custom fields are set on new objects, and do not count as user data. */
-function hasForeignFields(present: PresentObjects): boolean {
+function hasForeignFields(actual: ActualObjects): boolean {
   return [...kindsOfTypes.values()].some((kind) => {
-    const [object] = present.all(kind);
+    const [object] = actual.all(kind);
     return (
       object !== undefined &&
       Object.keys(customValuesOf(object)).some((name) => !customFieldNames.includes(name))
@@ -77,9 +77,9 @@ function hasForeignFields(present: PresentObjects): boolean {
  * Nested tags do not show whether they are allowed on VMs (unless a VM has them), or whether the sync created a gray
  * one.
  */
-function needsTagDetails(wanted: WantedObjects, present: PresentObjects): boolean {
+function needsTagDetails(wanted: WantedObjects, actual: ActualObjects): boolean {
   const colors = new Map(
-    present
+    actual
       .all('vm')
       .flatMap(({ row }) => (Array.isArray(row.tags) ? row.tags.filter(isRecord) : []))
       .map(({ slug, color }) => [slug, color]),
@@ -95,11 +95,11 @@ function needsTagDetails(wanted: WantedObjects, present: PresentObjects): boolea
  * Whether the rows show that a custom field is set up correctly: all of its object types have it, and one has a value
  * of the right type.
  */
-export function isInUse({ label, fields }: WantedObject, present: PresentObjects): boolean {
+export function isInUse({ label, fields }: WantedObject, actual: ActualObjects): boolean {
   const types = fields.object_types?.value;
   const values = (Array.isArray(types) ? types : []).map((type) => {
     const kind = kindsOfTypes.get(type);
-    return (kind === undefined ? [] : present.all(kind)).flatMap(({ row }) =>
+    return (kind === undefined ? [] : actual.all(kind)).flatMap(({ row }) =>
       isRecord(row.custom_fields) && label in row.custom_fields ? [row.custom_fields[label]] : [],
     );
   });
@@ -107,20 +107,20 @@ export function isInUse({ label, fields }: WantedObject, present: PresentObjects
   return values.every(({ length }) => length > 0) && values.some((own) => own.some(hasType));
 }
 
-function mayHaveOrphans(wanted: WantedObjects, present: PresentObjects): boolean {
-  const noted = present.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
+function mayHaveOrphans(wanted: WantedObjects, actual: ActualObjects): boolean {
+  const noted = actual.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
   const keys = new Map<unknown, string | undefined>(noted);
   // A cluster that is not tracked yet could match any NetBox cluster.
   const areAllNoted = wanted
     .ofKind('cluster')
     .every(({ memory }) => noted.some(([, key]) => key === memory?.id));
-  const isOfAnother = (vm: PresentObject): boolean => {
+  const isOfAnother = (vm: ActualObject): boolean => {
     const key = keys.get(fieldOf(vm, 'cluster'));
     return (
       key !== undefined && !wanted.has(`cluster:${key}`) && memoryOf(vm)?.id.startsWith(`${key}/`) === true
     );
   };
-  return present
+  return actual
     .all('vm')
     .some((vm) => !wanted.has(`vm:${memoryOf(vm)?.id}`) && !(areAllNoted && isOfAnother(vm)));
 }

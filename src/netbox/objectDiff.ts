@@ -11,8 +11,8 @@ import {
   fieldOf,
   isRecord,
   memoryOf,
-  type PresentObject,
-  type PresentObjects,
+  type ActualObject,
+  type ActualObjects,
   tagsOf,
   textOf,
 } from './present.ts';
@@ -35,19 +35,19 @@ type Values = Readonly<Record<string, unknown>>;
 export class ObjectDiff {
   readonly remarks: Remark[] = [];
   readonly #wanted: WantedObjects;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matching: Matching;
   /** Keys of the plan's removals. */
   readonly #removed: ReadonlySet<string>;
 
   constructor(
     wanted: WantedObjects,
-    present: PresentObjects,
+    actual: ActualObjects,
     matching: Matching,
     removals: readonly Change[],
   ) {
     this.#wanted = wanted;
-    this.#present = present;
+    this.#actual = actual;
     this.#matching = matching;
     this.#removed = new Set(removals.map(({ key }) => key));
   }
@@ -78,29 +78,29 @@ export class ObjectDiff {
   }
 
   /** Returns the fields of an existing object that differ and may be written. */
-  updated(object: WantedObject, present: PresentObject, isAdopted: boolean): FieldChange[] {
-    const before = this.#matching.ownership(present);
+  updated(object: WantedObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
+    const before = this.#matching.ownership(actual);
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
     const differing = this.#writableFields(object).filter(([name, field]) =>
-      this.#differs(field, fieldOf(present, name)),
+      this.#differs(field, fieldOf(actual, name)),
     );
     const due = differing.filter(
       ([name, field]) =>
-        mayWrite(ownership, present, name, field) ||
-        this.#losesAddress(object, field, fieldOf(present, name)),
+        mayWrite(ownership, actual, name, field) ||
+        this.#losesAddress(object, field, fieldOf(actual, name)),
     );
     this.#reportPreservedValues(
       object,
-      present,
+      actual,
       differing.filter((entry) => !due.includes(entry)),
     );
-    const tags = this.#tagUpdate(object, present, ownership);
-    const stored: Values = { ...customValuesOf(present), [memoryField]: memoryOf(present) };
+    const tags = this.#tagUpdate(object, actual, ownership);
+    const stored: Values = { ...customValuesOf(actual), [memoryField]: memoryOf(actual) };
     const custom = Object.entries(
-      this.#customValues(object, memoryOf(present), ownership.origin === 'adopted'),
+      this.#customValues(object, memoryOf(actual), ownership.origin === 'adopted'),
     ).filter(([name, value]) => !isSame(value, stored[name] ?? null));
     const changes = [
-      ...due.map(([name, { value }]) => this.#change(object, name, fieldOf(present, name), value)),
+      ...due.map(([name, { value }]) => this.#change(object, name, fieldOf(actual, name), value)),
       ...tags.changes,
     ];
     const record = this.#record(object, ownership, due, tags.owned);
@@ -142,7 +142,7 @@ export class ObjectDiff {
   #losesAddress({ key }: WantedObject, { value, upkeep }: WantedField, before: unknown): boolean {
     if (upkeep !== 'ifEmpty' || !isRef(value) || this.#wanted.get(value.ref)?.kind !== 'ipAddress')
       return false;
-    const address = this.#present.get('ipAddress', Number(before));
+    const address = this.#actual.get('ipAddress', Number(before));
     if (address === undefined) return false;
     const card =
       fieldOf(address, 'assigned_object_type') === objectTypes.vmInterface
@@ -155,18 +155,18 @@ export class ObjectDiff {
     );
   }
 
-  #reportPreservedValues({ key, cluster, label }: WantedObject, present: PresentObject, preserved: Fields): void {
+  #reportPreservedValues({ key, cluster, label }: WantedObject, actual: ActualObject, preserved: Fields): void {
     const differences = preserved
       .filter(([, { isFact, upkeep }]) => isFact && upkeep === 'always')
       .map(([name, { value }]) => {
-        const related = present.row[name];
+        const related = actual.row[name];
         const before =
           isRecord(related) && name in naturalKeys
             ? related[naturalKeys[name] ?? '']
-            : fieldOf(present, name);
+            : fieldOf(actual, name);
         return netboxFindingMessages.valueDifference({
           field: name,
-          netboxValue: valueText(before, name, this.#present),
+          netboxValue: valueText(before, name, this.#actual),
           proxmoxValue: String(this.#comparable(name, value)),
         });
       });
@@ -214,8 +214,8 @@ export class ObjectDiff {
 
   /** Returns the addresses of an interface that this or an earlier run tried to create as duplicates. */
   #attempted({ key, identity }: WantedObject): string[] {
-    const present = this.#matching.objectOf(key);
-    const before = present === null ? [] : (this.#matching.ownership(present).attempted ?? []);
+    const actual = this.#matching.objectOf(key);
+    const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const now = (identity?.hosts ?? []).filter((host) => {
       const match = this.#matching.of(`ipAddress:${host}@${key}`);
       return match.state === 'missing' && match.ifRefused !== undefined;
@@ -228,12 +228,12 @@ export class ObjectDiff {
   }
 
   /** Adds missing tags and removes those that the sync added and Proxmox no longer has. Parts that users entered get none. */
-  #tagUpdate(object: WantedObject, present: PresentObject, ownership: Ownership) {
+  #tagUpdate(object: WantedObject, actual: ActualObject, ownership: Ownership) {
     const ours = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
     const isUsersPart = ownership.origin !== 'created' && object.memory === null;
     if (isUsersPart || object.tagUpkeep !== 'always' || object.tags.length === 0)
       return { changes: [], owned: ours };
-    const before = tagsOf(present);
+    const before = tagsOf(actual);
     const dropped = [orphanTag, ...ours].filter((key) => !object.tags.includes(key));
     const preserved = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
     const added = this.#allowedTags(object).filter((key) => !before.includes(this.#matching.idOf(key) ?? -1));
@@ -269,7 +269,7 @@ export class ObjectDiff {
   }
 
   #tagKeyOf(id: number): string {
-    const tag = this.#present.get('tag', id);
+    const tag = this.#actual.get('tag', id);
     return this.#matching.keyOf('tag', id) ?? `tag:${tag === undefined ? id : textOf(tag, 'slug')}`;
   }
 
@@ -294,7 +294,7 @@ export class ObjectDiff {
   #defaultsOf({ kind }: WantedObject): Values {
     if (!hasOwnershipRecord(kind)) return {};
     return Object.fromEntries(
-      this.#present
+      this.#actual
         .all('customField')
         .filter(({ row }) => row.default != null && [row.object_types].flat().includes(objectTypes[kind]))
         .filter((field) => !customFieldNames.includes(textOf(field, 'name')))
@@ -307,9 +307,9 @@ export class ObjectDiff {
     const target = isRef(after) ? this.#wanted.get(after.ref) : undefined;
     return {
       field,
-      before: before === undefined ? null : valueText(before, field, this.#present),
+      before: before === undefined ? null : valueText(before, field, this.#actual),
       after,
-      afterText: target?.kind === 'macAddress' ? macText(target) : valueText(after, field, this.#present),
+      afterText: target?.kind === 'macAddress' ? macText(target) : valueText(after, field, this.#actual),
       isLate: target !== undefined && rankOf(target.kind) > rankOf(object.kind),
     };
   }

@@ -1,7 +1,7 @@
 import { hasOwnershipRecord } from './kinds.ts';
 import { inferredOwnership } from './legacyOwnership.ts';
 import type { Origin, Ownership } from './ownershipRecord.ts';
-import { customValuesOf, fieldOf, isRecord, type PresentObject } from './present.ts';
+import { customValuesOf, fieldOf, isRecord, type ActualObject } from './present.ts';
 import { ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import type { Scalar, WantedField } from './wanted.ts';
@@ -9,7 +9,7 @@ import type { Scalar, WantedField } from './wanted.ts';
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 
 /** Returns the ownership record stored on an object, or `null` if it is missing or invalid. */
-export function recordedOwnership(object: PresentObject): Ownership | null {
+export function recordedOwnership(object: ActualObject): Ownership | null {
   const record = customValuesOf(object)[ownershipField];
   if (!isRecord(record) || !origins.includes(record.origin) || !isRecord(record.fields)) return null;
   const strings = (list: unknown[]): string[] => list.filter((entry) => typeof entry === 'string');
@@ -32,13 +32,13 @@ export function recordedOwnership(object: PresentObject): Ownership | null {
  *
  * @param dnsNames the host names that guests currently report
  */
-export function ownershipOf(object: PresentObject, dnsNames: ReadonlySet<unknown> = new Set()): Ownership {
+export function ownershipOf(object: ActualObject, dnsNames: ReadonlySet<unknown> = new Set()): Ownership {
   if (!hasOwnershipRecord(object.kind)) return { origin: 'created', fields: {} };
   return recordedOwnership(object) ?? inferredOwnership(object, dnsNames);
 }
 
 /** Whether a field still holds the value that the sync wrote. */
-export function ownsField(ownership: Ownership, object: PresentObject, name: string): boolean {
+export function ownsField(ownership: Ownership, object: ActualObject, name: string): boolean {
   if (!Object.hasOwn(ownership.fields, name)) return false;
   const key = naturalKeys[name];
   const related = object.row[name];
@@ -54,7 +54,7 @@ export function isBlank(value: unknown, blank: Scalar = null): boolean {
 /** Whether the sync may write a field of an existing object. Every update is decided here. */
 export function mayWrite(
   ownership: Ownership,
-  object: PresentObject,
+  object: ActualObject,
   name: string,
   field: WantedField,
 ): boolean {

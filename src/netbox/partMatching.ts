@@ -4,7 +4,7 @@ import { type Match, missing, nameOfKey } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { assigneeOf, fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /**
@@ -16,17 +16,17 @@ export class PartMatching {
   readonly #wanted: WantedObjects;
   readonly #matching: MatchResults;
   /** By kind and ID of the device or VM. */
-  readonly #parts = new MultiMap<string, PresentObject>();
+  readonly #parts = new MultiMap<string, ActualObject>();
   /** By kind and key of the device or VM. */
   readonly #wantedParts = new MultiMap<string, WantedObject>();
-  readonly #addresses: MultiMap<unknown, PresentObject>;
+  readonly #addresses: MultiMap<unknown, ActualObject>;
 
-  constructor(wanted: WantedObjects, present: PresentObjects, matching: MatchResults) {
+  constructor(wanted: WantedObjects, actual: ActualObjects, matching: MatchResults) {
     this.#wanted = wanted;
     this.#matching = matching;
-    this.#addresses = addressesByInterface(present);
+    this.#addresses = addressesByInterface(actual);
     for (const kind of ['vmInterface', 'disk', 'deviceInterface'] as const) {
-      for (const part of present.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
+      for (const part of actual.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
       for (const part of wanted.ofKind(kind)) this.#wantedParts.add(`${kind}:${part.parent}`, part);
     }
   }
@@ -59,12 +59,12 @@ export class PartMatching {
     return kind === 'disk' ? this.#newDisk(wanted, byHand, siblings, ownerId) : missing;
   }
 
-  #disk({ fields }: WantedObject, disks: readonly PresentObject[], isOnly: boolean) {
+  #disk({ fields }: WantedObject, disks: readonly ActualObject[], isOnly: boolean) {
     return disks.find((disk) => isOnly || hasSize(disk, fields.size?.value));
   }
 
-  #interface({ key, identity }: WantedObject, cards: readonly PresentObject[], isOnly: boolean) {
-    const hasAddress = (card: PresentObject): boolean =>
+  #interface({ key, identity }: WantedObject, cards: readonly ActualObject[], isOnly: boolean) {
+    const hasAddress = (card: ActualObject): boolean =>
       this.#addresses
         .get(card.id)
         .some((address) => this.#wanted.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
@@ -77,7 +77,7 @@ export class PartMatching {
   /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
   #newDisk(
     wanted: WantedObject,
-    byHand: readonly PresentObject[],
+    byHand: readonly ActualObject[],
     siblings: readonly WantedObject[],
     ownerId: number,
   ): Match {
@@ -105,7 +105,7 @@ function nameOf({ fields }: WantedObject): string {
 }
 
 /** Users enter 32 GiB as 32,768 or as 32,000 MB. */
-function hasSize(disk: PresentObject, megabytes: unknown): boolean {
+function hasSize(disk: ActualObject, megabytes: unknown): boolean {
   const size = Number(fieldOf(disk, 'size'));
   return size === megabytes || (size * 1024) / 1000 === megabytes;
 }

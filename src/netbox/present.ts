@@ -3,16 +3,16 @@ import { syncTagSlug, memoryField } from './sharedObjects.ts';
 import type { Memory } from './wanted.ts';
 
 /** An object as NetBox's REST API returns it. */
-export interface PresentObject {
+export interface ActualObject {
   readonly kind: NetBoxKind;
   readonly id: number;
   readonly row: Readonly<Record<string, unknown>>;
 }
 
 /** The objects that were read from NetBox, by kind and ID. */
-export class PresentObjects {
-  readonly #kinds = new Map<NetBoxKind, Map<number, PresentObject>>();
-  readonly #sorted = new Map<NetBoxKind, readonly PresentObject[]>();
+export class ActualObjects {
+  readonly #kinds = new Map<NetBoxKind, Map<number, ActualObject>>();
+  readonly #sorted = new Map<NetBoxKind, readonly ActualObject[]>();
   readonly #requestedKinds = new Set<NetBoxKind>();
   /** Objects that were requested by ID, by kind and ID. */
   readonly #requested = new Set<string>();
@@ -34,7 +34,7 @@ export class PresentObjects {
   }
 
   #take(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
-    const objects = this.#kinds.get(kind) ?? new Map<number, PresentObject>();
+    const objects = this.#kinds.get(kind) ?? new Map<number, ActualObject>();
     this.#kinds.set(kind, objects);
     this.#sorted.delete(kind);
     for (const row of rows)
@@ -47,12 +47,12 @@ export class PresentObjects {
     return this.#requestedKinds.has(kind) || this.unread.has(kind);
   }
 
-  get(kind: NetBoxKind, id: number): PresentObject | undefined {
+  get(kind: NetBoxKind, id: number): ActualObject | undefined {
     return this.#kinds.get(kind)?.get(id);
   }
 
   /** Returns the objects ordered by ID, so that the plan does not depend on the order in which they were read. */
-  all(kind: NetBoxKind): readonly PresentObject[] {
+  all(kind: NetBoxKind): readonly ActualObject[] {
     const objects =
       this.#sorted.get(kind) ?? [...(this.#kinds.get(kind)?.values() ?? [])].sort((a, b) => a.id - b.id);
     this.#sorted.set(kind, objects);
@@ -74,13 +74,13 @@ export class PresentObjects {
     this.#dependents.set(`${kind}:${id}`, [...(this.#dependents.get(`${kind}:${id}`) ?? []), label]);
   }
 
-  dependentsOf({ kind, id }: PresentObject): readonly string[] {
+  dependentsOf({ kind, id }: ActualObject): readonly string[] {
     return [...(this.#dependents.get(`${kind}:${id}`) ?? [])].sort();
   }
 }
 
 /** Returns a field in the form that NetBox accepts for writing: relations as IDs and choices as their value. */
-export function fieldOf({ row }: PresentObject, name: string): unknown {
+export function fieldOf({ row }: ActualObject, name: string): unknown {
   return written(row[name]);
 }
 
@@ -93,24 +93,24 @@ export function written(value: unknown): unknown {
 }
 
 /** Returns a text field, or an empty string if it is not set. */
-export function textOf(object: PresentObject, name: string): string {
+export function textOf(object: ActualObject, name: string): string {
   const value = fieldOf(object, name);
   return typeof value === 'string' ? value : '';
 }
 
 /** Returns the IDs of an object's tags. */
-export function tagsOf(object: PresentObject): readonly number[] {
+export function tagsOf(object: ActualObject): readonly number[] {
   const tags = fieldOf(object, 'tags');
   return Array.isArray(tags) ? tags.filter((tag) => typeof tag === 'number') : [];
 }
 
 /** Whether an object has the `proxbox` tag, which the sync adds to the objects that it creates or adopts. */
-export function hasSyncTag({ row }: PresentObject): boolean {
+export function hasSyncTag({ row }: ActualObject): boolean {
   return Array.isArray(row.tags) && row.tags.some((tag) => isRecord(tag) && tag.slug === syncTagSlug);
 }
 
 /** Returns the {@link Memory} stored on an object, or `null` if it is missing or invalid. */
-export function memoryOf(object: PresentObject): Memory | null {
+export function memoryOf(object: ActualObject): Memory | null {
   const memory = customValuesOf(object)[memoryField];
   if (!isRecord(memory) || typeof memory.id !== 'string' || typeof memory.name !== 'string') return null;
   return {
@@ -123,7 +123,7 @@ export function memoryOf(object: PresentObject): Memory | null {
 }
 
 /** Returns an object's custom field values. */
-export function customValuesOf({ row }: PresentObject): Readonly<Record<string, unknown>> {
+export function customValuesOf({ row }: ActualObject): Readonly<Record<string, unknown>> {
   return isRecord(row.custom_fields) ? row.custom_fields : {};
 }
 
@@ -135,7 +135,7 @@ export interface Assignee {
 }
 
 /** Returns the device or VM of a disk, interface, MAC address or IP address, or `null` if it belongs to neither. */
-export function assigneeOf({ row }: PresentObject): Assignee | null {
+export function assigneeOf({ row }: ActualObject): Assignee | null {
   const part = isRecord(row.assigned_object) ? row.assigned_object : row;
   const kind = isRecord(part.virtual_machine) ? 'vm' : 'device';
   const owner = kind === 'vm' ? part.virtual_machine : part.device;
@@ -145,7 +145,7 @@ export function assigneeOf({ row }: PresentObject): Assignee | null {
 }
 
 /** MAC addresses of an interface. */
-export function macsOf({ row }: PresentObject): string[] {
+export function macsOf({ row }: ActualObject): string[] {
   const addresses = Array.isArray(row.mac_addresses) ? row.mac_addresses : [];
   return addresses.filter(isRecord).map(({ mac_address }) => String(mac_address));
 }

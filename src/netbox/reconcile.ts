@@ -15,7 +15,7 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ObjectDiff } from './objectDiff.ts';
 import { ownsField } from './ownership.ts';
 import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan } from './plan.ts';
-import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from './present.ts';
+import { fieldOf, memoryOf, type ActualObject, type ActualObjects } from './present.ts';
 import { matchRenumbered } from './renumbering.ts';
 import { duplicateProblems, retirements } from './replacedObjects.ts';
 import { keepNeeded } from './selection.ts';
@@ -25,10 +25,10 @@ import { VlanMatching } from './vlanMatching.ts';
 import { isRef, type Remark, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /** Compares the desired objects with NetBox. Each adoption question includes the changes that adopting would cause. */
-export function reconcile(wanted: WantedObjects, present: PresentObjects, options: MatchOptions): NetBoxPlan {
-  const plan = new Reconciler(wanted, present, options).plan();
+export function reconcile(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
+  const plan = new Reconciler(wanted, actual, options).plan();
   if (plan.questions.length === 0) return plan;
-  const adopting = new Reconciler(wanted, present, {
+  const adopting = new Reconciler(wanted, actual, {
     ...options,
     adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
   });
@@ -41,7 +41,7 @@ class Reconciler {
   /** The questions that the options answer. */
   readonly answered: AdoptionQuestion[] = [];
   readonly #wanted: WantedObjects;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matching: Matching;
   readonly #naming: Naming;
   readonly #vlans: VlanMatching;
@@ -51,15 +51,15 @@ class Reconciler {
   readonly #remarks: Remark[];
   #unchanged = 0;
 
-  constructor(wanted: WantedObjects, present: PresentObjects, options: MatchOptions) {
+  constructor(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions) {
     this.#wanted = wanted;
-    this.#present = present;
-    this.#matching = new Matching(wanted, present, options);
-    this.#naming = new Naming(present, this.#matching);
-    this.#vlans = new VlanMatching(wanted, present, this.#matching);
+    this.#actual = actual;
+    this.#matching = new Matching(wanted, actual, options);
+    this.#naming = new Naming(actual, this.#matching);
+    this.#vlans = new VlanMatching(wanted, actual, this.#matching);
     this.#remarks = [...wanted.remarks];
     this.#problems = [...wanted.problems];
-    for (const [kind, why] of present.unread)
+    for (const [kind, why] of actual.unread)
       if ((kindFacts[kind] as KindFacts).isOptional !== true)
         this.#problems.push({
           cluster: null,
@@ -74,10 +74,10 @@ class Reconciler {
     for (const kind of netBoxKinds) {
       for (const object of this.#wanted.ofKind(kind))
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
-      if (kind === 'ipAddress') matchRenumbered(this.#wanted, this.#present, this.#matching);
+      if (kind === 'ipAddress') matchRenumbered(this.#wanted, this.#actual, this.#matching);
     }
-    const { removals: leftovers, remarks } = findLeftovers(this.#wanted, this.#present, this.#matching);
-    const diff = new ObjectDiff(this.#wanted, this.#present, this.#matching, leftovers);
+    const { removals: leftovers, remarks } = findLeftovers(this.#wanted, this.#actual, this.#matching);
+    const diff = new ObjectDiff(this.#wanted, this.#actual, this.#matching, leftovers);
     for (const object of ranked) this.#compare(object, diff);
     // Shared objects are created only if another change refers to them.
     const changes = keepNeeded(
@@ -87,16 +87,16 @@ class Reconciler {
     return {
       changes: [
         ...changes,
-        ...retirements(this.#present, this.#matching),
-        ...findStaleRecords(this.#wanted, this.#present, this.#matching),
-        ...findInsideLeftovers(this.#wanted, this.#present, this.#matching, [...changes, ...leftovers]),
+        ...retirements(this.#actual, this.#matching),
+        ...findStaleRecords(this.#wanted, this.#actual, this.#matching),
+        ...findInsideLeftovers(this.#wanted, this.#actual, this.#matching, [...changes, ...leftovers]),
         ...leftovers,
       ],
-      releases: findReleases(this.#wanted, this.#present, this.#matching, changes),
+      releases: findReleases(this.#wanted, this.#actual, this.#matching, changes),
       questions: [...this.#questions.values()],
-      orphans: findOrphanedVms(this.#present, this.#matching),
+      orphans: findOrphanedVms(this.#actual, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],
-      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...reportOrphanedDevices(this.#present, this.#matching)],
+      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...reportOrphanedDevices(this.#actual, this.#matching)],
       ids: new Map(
         ranked.flatMap(({ key }): [string, number][] => {
           const id = this.#matching.idOf(key);
@@ -121,16 +121,16 @@ class Reconciler {
   }
 
   /** Returns the object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
-  #resolved(wanted: WantedObject, present: PresentObject | null): WantedObject {
+  #resolved(wanted: WantedObject, actual: ActualObject | null): WantedObject {
     switch (wanted.kind) {
       case 'tag':
-        return withFollowedColor(wanted, present, this.#wanted, this.#matching);
+        return withFollowedColor(wanted, actual, this.#wanted, this.#matching);
       case 'cluster':
       case 'device':
       case 'vm': {
-        const noted = wanted.kind === 'cluster' ? withNotedColors(wanted, present, this.#wanted) : wanted;
-        const object = placed(noted, present, this.#wanted, this.#matching);
-        const { name, why } = this.#naming.nameFor({ ...object, kind: wanted.kind }, present);
+        const noted = wanted.kind === 'cluster' ? withNotedColors(wanted, actual, this.#wanted) : wanted;
+        const object = placed(noted, actual, this.#wanted, this.#matching);
+        const { name, why } = this.#naming.nameFor({ ...object, kind: wanted.kind }, actual);
         if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, ...why });
         const field = object.fields.name;
         return field === undefined
@@ -141,19 +141,19 @@ class Reconciler {
         return this.#vlans.inItsSite(wanted);
       case 'deviceInterface':
       case 'vmInterface':
-        return this.#withVlan(wanted, present);
+        return this.#withVlan(wanted, actual);
       case 'ipAddress':
-        return this.#matching.addresses.resolved(wanted, present);
+        return this.#matching.addresses.resolved(wanted, actual);
       default:
         return wanted;
     }
   }
 
-  #withVlan(card: WantedObject, present: PresentObject | null): WantedObject {
+  #withVlan(card: WantedObject, actual: ActualObject | null): WantedObject {
     const vlan = wantedVlan(card, this.#wanted);
     if (vlan === null)
-      return present === null ? card : untagged(card, present, this.#matching.ownership(present));
-    if (vidOf(present) === vlan.vid && !this.#leavesVlanBehind(card, present)) return withoutVlan(card);
+      return actual === null ? card : untagged(card, actual, this.#matching.ownership(actual));
+    if (vidOf(actual) === vlan.vid && !this.#leavesVlanBehind(card, actual)) return withoutVlan(card);
     const match = this.#matching.of(vlan.ref.ref);
     if (isWritable(match)) return inVlan(card, this.#vlans.named(vlan.ref));
     if (match.state === 'blocked') this.#noteProblem(card, match.why);
@@ -161,13 +161,13 @@ class Reconciler {
   }
 
   /** Whether a guest moves to another cluster with a VLAN that the sync chose for the former one. */
-  #leavesVlanBehind(card: WantedObject, present: PresentObject | null): boolean {
+  #leavesVlanBehind(card: WantedObject, actual: ActualObject | null): boolean {
     const owner = this.#matching.objectOf(card.parent);
     return (
-      present !== null &&
+      actual !== null &&
       owner !== null &&
       fieldOf(owner, 'cluster') !== this.#matching.idOf(`cluster:${card.cluster}`) &&
-      ownsField(this.#matching.ownership(present), present, 'untagged_vlan')
+      ownsField(this.#matching.ownership(actual), actual, 'untagged_vlan')
     );
   }
 
@@ -224,15 +224,15 @@ class Reconciler {
 
 function toQuestion(
   { kind, key, cluster, label }: WantedObject,
-  { id }: PresentObject,
+  { id }: ActualObject,
   origin: string,
 ): AdoptionQuestion {
   return { kind, key, id, cluster, label, origin, waiting: 0, after: null, changes: [] };
 }
 
-function reasonOf({ memory }: WantedObject, present: PresentObject, isAdopted: boolean): string {
+function reasonOf({ memory }: WantedObject, actual: ActualObject, isAdopted: boolean): string {
   if (isAdopted) return netboxChangeMessages.adopted();
-  const noted = memoryOf(present);
+  const noted = memoryOf(actual);
   if (memory === null) return netboxChangeMessages.differs();
   if (noted === null) return netboxChangeMessages.matchedByName();
   return noted.id === memory.id

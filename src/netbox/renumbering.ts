@@ -3,7 +3,7 @@ import { findLeftovers } from './leftovers.ts';
 import { isCertainlyNew } from './match.ts';
 import type { Matching } from './matching.ts';
 import type { FieldChange } from './plan.ts';
-import { fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { vrfOf } from './vrfChoice.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
@@ -13,14 +13,14 @@ import type { WantedObject, WantedObjects } from './wanted.ts';
  *
  * All addresses must be matched first, because one that moved to another guest is not available.
  */
-export function matchRenumbered(wanted: WantedObjects, present: PresentObjects, matching: Matching): void {
+export function matchRenumbered(wanted: WantedObjects, actual: ActualObjects, matching: Matching): void {
   const fresh = wanted
     .ofKind('ipAddress')
     .filter(({ key, parent }) => isCertainlyNew(matching.of(key)) && matching.idOf(parent ?? '') !== null);
   if (fresh.length === 0) return;
-  const leaving = new Map<unknown, PresentObject[]>();
-  for (const { kind, id } of findLeftovers(wanted, present, matching).removals) {
-    const address = kind === 'ipAddress' && id !== null ? present.get(kind, id) : undefined;
+  const leaving = new Map<unknown, ActualObject[]>();
+  for (const { kind, id } of findLeftovers(wanted, actual, matching).removals) {
+    const address = kind === 'ipAddress' && id !== null ? actual.get(kind, id) : undefined;
     if (address === undefined) continue;
     const card = matching.keyOf('vmInterface', Number(fieldOf(address, 'assigned_object_id')));
     leaving.set(card, [...(leaving.get(card) ?? []), address]);
@@ -44,7 +44,7 @@ export function isRenumbering({ field, before, afterText }: FieldChange): boolea
 }
 
 /** Whether an old address has the same family as the new one, and no status or DNS name that would carry over. */
-function canBecome(former: PresentObject, { fields }: WantedObject): boolean {
+function canBecome(former: ActualObject, { fields }: WantedObject): boolean {
   return (
     textOf(former, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(

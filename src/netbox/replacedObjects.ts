@@ -5,7 +5,7 @@ import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
-import { customValuesOf, fieldOf, isRecord, type PresentObjects, textOf } from './present.ts';
+import { customValuesOf, fieldOf, isRecord, type ActualObjects, textOf } from './present.ts';
 import { memoryField, vmidField } from './sharedObjects.ts';
 import type { Remark } from './wanted.ts';
 
@@ -13,7 +13,7 @@ import type { Remark } from './wanted.ts';
  * Detaches NetBox objects whose node name or VMID now belongs to something else. A VM's VMID is cleared in the custom
  * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.
  */
-export function retirements(present: PresentObjects, matching: Matching): Change[] {
+export function retirements(actual: ActualObjects, matching: Matching): Change[] {
   return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }): Change[] => {
     if (!isReplaced || !isWritable(matching.of(wanted.key))) return [];
     const label = textOf(object, 'name');
@@ -33,7 +33,7 @@ export function retirements(present: PresentObjects, matching: Matching): Change
     const custom = { [memoryField]: note, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
     const links =
       object.kind === 'vm'
-        ? present.all('vmState').filter((link) => fieldOf(link, 'virtual_machine') === object.id)
+        ? actual.all('vmState').filter((link) => fieldOf(link, 'virtual_machine') === object.id)
         : [];
     return [
       {

@@ -2,7 +2,7 @@ import type { NetBoxKind } from './kinds.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
-import { fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** The plugin records that can become stale, with their name field and owner field. */
@@ -19,11 +19,11 @@ const leftRecords = {
  */
 export function findStaleRecords(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   matching: Matching,
 ): Change[] {
   const clusters = wanted.ofKind('pluginCluster');
-  const ownerOf = (kind: keyof typeof leftRecords, object: PresentObject): WantedObject | undefined => {
+  const ownerOf = (kind: keyof typeof leftRecords, object: ActualObject): WantedObject | undefined => {
     const id = fieldOf(object, leftRecords[kind].ownerField);
     if (leftRecords[kind].ownerField === 'endpoint')
       return clusters.find(({ fields }) => fields.endpoint?.value === id);
@@ -33,7 +33,7 @@ export function findStaleRecords(
       : clusters.find(({ cluster }) => cluster === vm?.cluster);
   };
   return (Object.keys(leftRecords) as (keyof typeof leftRecords)[]).flatMap((kind) =>
-    present.all(kind).flatMap((object): Change[] => {
+    actual.all(kind).flatMap((object): Change[] => {
       if (matching.keyOf(kind, object.id) !== null || fieldOf(object, 'status') === 'stale') return [];
       const owner = ownerOf(kind, object);
       if (owner?.whole.includes(kind) !== true) return [];

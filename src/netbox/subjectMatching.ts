@@ -24,12 +24,12 @@ import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { fieldOf, hasSyncTag, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, hasSyncTag, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
 export interface Displaced {
-  readonly object: PresentObject;
+  readonly object: ActualObject;
   readonly wanted: WantedObject;
   /** True if it represents something else, false if it is a duplicate. */
   readonly isReplaced: boolean;
@@ -44,25 +44,25 @@ export class SubjectMatching {
   readonly identities: Identities;
   readonly evidence: Evidence;
   readonly #wanted: WantedObjects;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #options: MatchOptions;
   readonly #matches = new Map<string, Match>();
   /** Objects that are matched or await an adoption decision. */
-  readonly #claimed = new Set<PresentObject>();
-  readonly #displaced = new Map<PresentObject, Displaced>();
+  readonly #claimed = new Set<ActualObject>();
+  readonly #displaced = new Map<ActualObject, Displaced>();
 
-  constructor(wanted: WantedObjects, present: PresentObjects, options: MatchOptions) {
+  constructor(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions) {
     this.#wanted = wanted;
-    this.#present = present;
+    this.#actual = actual;
     this.#options = options;
-    this.identities = new Identities(wanted, present);
-    this.evidence = new Evidence(present);
+    this.identities = new Identities(wanted, actual);
+    this.evidence = new Evidence(actual);
     for (const kind of notedKinds) {
       const step = (search: (object: WantedObject) => Match | null): void => {
         for (const object of wanted.ofKind(kind))
           if (!this.#matches.has(object.key)) this.#settle(object, search(object));
       };
-      step((object) => (present.unread.has(kind) || !isWritable(this.of(object.parent)) ? held : null));
+      step((object) => (actual.unread.has(kind) || !isWritable(this.of(object.parent)) ? held : null));
       step((object) => this.#mapped(kind, object));
       step((object) => this.#identified(kind, object));
       step((object) => (this.#mappingOf(object) === newObject ? missing : null));
@@ -70,7 +70,7 @@ export class SubjectMatching {
       step((object) => this.#hidden(object));
       for (const clue of cluesFor(kind, {
         wanted,
-        present,
+        actual,
         evidence: this.evidence,
         identities: this.identities,
       }))
@@ -92,7 +92,7 @@ export class SubjectMatching {
    * it. Otherwise returns `null`.
    */
   orphanInfo(
-    object: PresentObject,
+    object: ActualObject,
   ): { readonly cluster: string; readonly name: string; readonly isReplaced: boolean } | null {
     const name = this.identities.nameOf(object);
     const cluster = this.#clustersOf(object).find((key) => this.#options.readClusters.has(key));
@@ -104,7 +104,7 @@ export class SubjectMatching {
   }
 
   /** Returns the keys of the cluster in an object's source info and of the cluster that contains it in NetBox. */
-  #clustersOf(object: PresentObject): string[] {
+  #clustersOf(object: ActualObject): string[] {
     const id = fieldOf(object, 'cluster');
     const containing = this.#wanted
       .ofKind('cluster')
@@ -132,7 +132,7 @@ export class SubjectMatching {
   }
 
   /** Whether an object is not known to belong to another desired object. */
-  #isFree(object: PresentObject): boolean {
+  #isFree(object: ActualObject): boolean {
     const id = memoryOf(object)?.id;
     return (
       !this.#claimed.has(object) &&
@@ -146,7 +146,7 @@ export class SubjectMatching {
     const target = this.#mappingOf(wanted);
     if (target === undefined || target === newObject) return null;
     const noted = this.identities.noted(wanted.key);
-    const candidates = this.#present
+    const candidates = this.#actual
       .all(kind)
       .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
     const [object, other] = candidates.length > 1 ? preferring(candidates, noted) : candidates;
@@ -204,15 +204,15 @@ export class SubjectMatching {
 
   /** Matches guests that were previously synced under another cluster or VMID. */
   #matchMoved(step: (search: (guest: WantedObject) => Match | null) => void): void {
-    const byUuid = new MultiMap<unknown, PresentObject>();
-    for (const vm of this.#present.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
-    const isCandidate = (vm: PresentObject): boolean => memoryOf(vm) !== null && this.#isFree(vm);
-    const withVerdict = (guest: WantedObject, verdict: Verdict): PresentObject | undefined =>
+    const byUuid = new MultiMap<unknown, ActualObject>();
+    for (const vm of this.#actual.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
+    const isCandidate = (vm: ActualObject): boolean => memoryOf(vm) !== null && this.#isFree(vm);
+    const withVerdict = (guest: WantedObject, verdict: Verdict): ActualObject | undefined =>
       [
         ...byUuid.get(guest.identity?.uuid ?? null),
         ...this.evidence
           .withMacs(guest.identity?.macs ?? [])
-          .flatMap(({ id }) => this.#present.get('vm', id) ?? []),
+          .flatMap(({ id }) => this.#actual.get('vm', id) ?? []),
       ].find((vm) => isCandidate(vm) && this.#verdictElsewhere(guest, vm) === verdict);
     step((guest) => {
       const vm = withVerdict(guest, 'same');
@@ -233,20 +233,20 @@ export class SubjectMatching {
     });
   }
 
-  #verdictElsewhere(guest: WantedObject, vm: PresentObject): Verdict {
+  #verdictElsewhere(guest: WantedObject, vm: ActualObject): Verdict {
     const traits = this.#resemblance(guest, vm);
     if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(traits);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
     return verdictOfUnreadCluster(traits, this.identities.nameOf(vm) === ownName(guest.key));
   }
 
-  #resemblance(guest: WantedObject, vm: PresentObject) {
+  #resemblance(guest: WantedObject, vm: ActualObject) {
     return resemblance(guest, vm, this.evidence.macsOfVm(vm.id));
   }
 
   /** Blocks an object whose parts are in NetBox under an owner that the token's permission hides. */
   #hidden(wanted: WantedObject): Match | null {
-    const owner = this.hintedOwners(wanted).find(({ kind, id }) => this.#present.isHidden(kind, id));
+    const owner = this.hintedOwners(wanted).find(({ kind, id }) => this.#actual.isHidden(kind, id));
     if (owner === undefined) return null;
     return {
       state: 'blocked',
@@ -277,7 +277,7 @@ export class SubjectMatching {
 
   #likely(
     wanted: WantedObject,
-    candidates: readonly PresentObject[],
+    candidates: readonly ActualObject[],
     describe: Clue['describe'],
   ): Match | null {
     const object = candidates.find((one) => this.#isFree(one) && !this.#displaced.has(one));
@@ -294,7 +294,7 @@ export class SubjectMatching {
     );
   }
 
-  #requestAdoption({ key }: WantedObject, object: PresentObject, why: string): Match {
+  #requestAdoption({ key }: WantedObject, object: ActualObject, why: string): Match {
     return this.#options.adopts(key, true)
       ? { state: 'found', object, isAdopted: memoryOf(object) === null, answered: why }
       : { state: 'question', object, why };
@@ -302,7 +302,7 @@ export class SubjectMatching {
 }
 
 /** Returns the preferred objects among the candidates, or all candidates if there are none. */
-function preferring(candidates: readonly PresentObject[], preferred: readonly PresentObject[]) {
+function preferring(candidates: readonly ActualObject[], preferred: readonly ActualObject[]) {
   const both = candidates.filter((object) => preferred.includes(object));
   return both.length > 0 ? both : candidates;
 }

@@ -1,5 +1,5 @@
 import type { Matching } from './matching.ts';
-import { memoryOf, type PresentObject, textOf } from './present.ts';
+import { memoryOf, type ActualObject, textOf } from './present.ts';
 import { noColor, tagDescription, tagKey } from './sharedObjects.ts';
 import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
 
@@ -11,21 +11,21 @@ import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
 /** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */
 export function withFollowedColor(
   tag: WantedObject,
-  present: PresentObject | null,
+  actual: ActualObject | null,
   wanted: WantedObjects,
   matching: Matching,
 ): WantedObject {
   const { slug, color } = tag.fields;
-  if (present === null || color === undefined) return tag;
+  if (actual === null || color === undefined) return tag;
   const name = String(slug?.value);
   const isUncolored =
-    textOf(present, 'color') === noColor && textOf(present, 'description') === tagDescription;
+    textOf(actual, 'color') === noColor && textOf(actual, 'description') === tagDescription;
   const isOurs =
     isUncolored ||
     wanted.ofKind('cluster').some(({ key, memory }) => {
       const match = matching.of(key);
       const last = match.state === 'found' ? memoryOf(match.object)?.colors?.[name] : undefined;
-      return last === textOf(present, 'color') && memory?.colors?.[name] === color.value;
+      return last === textOf(actual, 'color') && memory?.colors?.[name] === color.value;
     });
   return isOurs ? { ...tag, fields: { ...tag.fields, color: fact(color.value) } } : tag;
 }
@@ -36,11 +36,11 @@ export function withFollowedColor(
  */
 export function withNotedColors(
   cluster: WantedObject,
-  present: PresentObject | null,
+  actual: ActualObject | null,
   wanted: WantedObjects,
 ): WantedObject {
   const { memory } = cluster;
-  const last = present === null ? undefined : memoryOf(present)?.colors;
+  const last = actual === null ? undefined : memoryOf(actual)?.colors;
   if (memory === null || last === undefined) return cluster;
   const current = Object.entries(memory.colors ?? {}).filter(
     ([slug]) => !Object.hasOwn(last, slug) || wanted.has(tagKey(slug)),

@@ -6,8 +6,8 @@ import {
   fieldOf,
   isRecord,
   macsOf,
-  type PresentObject,
-  type PresentObjects,
+  type ActualObject,
+  type ActualObjects,
   textOf,
   written,
 } from './present.ts';
@@ -44,25 +44,25 @@ const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
 };
 
 /** Lists the user data on a disk, interface or address that deleting it would destroy. */
-export function userDataOf(object: PresentObject, ownership: Ownership, present: PresentObjects): string[] {
+export function userDataOf(object: ActualObject, ownership: Ownership, actual: ActualObjects): string[] {
   const fields = (userFields[object.kind] ?? []).filter(
     (name) => !isBlank(fieldOf(object, name)) && !ownsField(ownership, object, name),
   );
   const tags = Array.isArray(object.row.tags) ? object.row.tags.filter(isRecord) : [];
   const custom = Object.entries(customValuesOf(object)).filter(
     ([name, value]) =>
-      !customFieldNames.includes(name) && !isBlank(value) && !isDefault(name, value, present),
+      !customFieldNames.includes(name) && !isBlank(value) && !isDefault(name, value, actual),
   );
   return [
     ...fields,
     ...(tags.some(({ slug }) => !isOwnTag(String(slug))) ? ['tags'] : []),
     ...custom.map(([name]) => name),
     ...(macsOf(object).length > 1 ? ['mac_addresses'] : []),
-    ...present.dependentsOf(object),
+    ...actual.dependentsOf(object),
   ];
 }
 
-function isDefault(name: string, value: unknown, present: PresentObjects): boolean {
-  const field = present.all('customField').find((object) => textOf(object, 'name') === name);
+function isDefault(name: string, value: unknown, actual: ActualObjects): boolean {
+  const field = actual.all('customField').find((object) => textOf(object, 'name') === name);
   return field !== undefined && JSON.stringify(field.row.default) === JSON.stringify(written(value));
 }

@@ -1,7 +1,7 @@
 import { plainText } from '../base/text.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { isRecord, type PresentObjects, textOf } from './present.ts';
+import { isRecord, type ActualObjects, textOf } from './present.ts';
 import { isRef } from './wanted.ts';
 
 /** The kind of object that each relation field refers to. */
@@ -27,15 +27,15 @@ const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
 };
 
 /** Formats a field value for display. Related objects are shown by name. */
-export function valueText(value: unknown, field: string, present: PresentObjects): string {
+export function valueText(value: unknown, field: string, actual: ActualObjects): string {
   if (value === null || value === '') return netboxChangeMessages.noValue();
   if (isRef(value)) return value.ref.slice(value.ref.indexOf(':') + 1).replace(/@.*$/, '');
   if (Array.isArray(value))
     return value.length === 0
       ? netboxChangeMessages.noValue()
-      : value.map((entry) => valueText(entry, field, present)).join(', ');
+      : value.map((entry) => valueText(entry, field, actual)).join(', ');
   const kind = kindsOfFields[field];
-  const named = typeof value === 'number' && kind !== undefined ? present.get(kind, value) : undefined;
+  const named = typeof value === 'number' && kind !== undefined ? actual.get(kind, value) : undefined;
   if (named !== undefined)
     return (
       ['name', 'model', 'address'].map((name) => textOf(named, name)).find((text) => text !== '') ??

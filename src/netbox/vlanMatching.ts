@@ -2,7 +2,7 @@ import { clusterSite, memberSite } from './clusterSite.ts';
 import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, isRecord, type PresentObject, type PresentObjects } from './present.ts';
+import { fieldOf, isRecord, type ActualObject, type ActualObjects } from './present.ts';
 import { isRef, type Ref, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /** How closely a VLAN's scope matches a cluster, best first. */
@@ -12,7 +12,7 @@ type Fit = keyof typeof fits;
 /** A cluster's site and tenant in NetBox. Values are `null` if they are not set or not created yet. */
 interface Place {
   readonly site: number | null;
-  readonly cluster: PresentObject | null;
+  readonly cluster: ActualObject | null;
   readonly tenant: unknown;
 }
 
@@ -22,25 +22,25 @@ interface Place {
  */
 export class VlanMatching {
   readonly #wanted: WantedObjects;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
   readonly #matching: Matching;
   /** Keys of the VLANs that this plan makes, by site, tenant and number. */
   readonly #made = new Map<string, string>();
   readonly #sameAs = new Map<string, string>();
 
-  constructor(wanted: WantedObjects, present: PresentObjects, matching: Matching) {
+  constructor(wanted: WantedObjects, actual: ActualObjects, matching: Matching) {
     this.#wanted = wanted;
-    this.#present = present;
+    this.#actual = actual;
     this.#matching = matching;
   }
 
   /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: WantedObject): Match {
     // Every interface has its VLAN already.
-    if (!this.#present.wasRequested('vlan')) return { state: 'held' };
+    if (!this.#actual.wasRequested('vlan')) return { state: 'held' };
     const vid = vlan.fields.vid?.value;
     const place = this.#placeOf(vlan);
-    const candidates = this.#present
+    const candidates = this.#actual
       .all('vlan')
       .filter((object) => fieldOf(object, 'vid') === vid)
       .flatMap((object) => {
@@ -92,12 +92,12 @@ export class VlanMatching {
   }
 
   /** Returns `null` if the VLAN's scope excludes the cluster. */
-  #fitOf(vlan: PresentObject, place: Place): Fit | null {
+  #fitOf(vlan: ActualObject, place: Place): Fit | null {
     const site = fieldOf(vlan, 'site');
     if (site !== null) return site === place.site ? 'own' : null;
     const groupId = fieldOf(vlan, 'group');
     if (groupId === null) return 'global';
-    const group = this.#present.get('vlanGroup', Number(groupId));
+    const group = this.#actual.get('vlanGroup', Number(groupId));
     if (group === undefined) return 'unclear';
     const scope = fieldOf(group, 'scope_id');
     switch (fieldOf(group, 'scope_type')) {
@@ -121,7 +121,7 @@ export class VlanMatching {
   /** A site's row has its direct region or group, but only the number of that one's ancestors. */
   #fitAbove(siteId: number | null, field: 'region' | 'group', scope: unknown): Fit | null {
     if (siteId === null) return null;
-    const site = this.#present.get('site', siteId);
+    const site = this.#actual.get('site', siteId);
     if (site === undefined) return 'unclear';
     const above = site.row[field];
     if (!isRecord(above)) return null;

@@ -3,26 +3,26 @@ import { isSameName } from './hostNames.ts';
 import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { Match } from './match.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { WantedObject } from './wanted.ts';
 
 /** ID of a VRF, or `null` for the global table. */
 export type VrfId = number | null;
 
 /** Returns the VRF of an address, prefix or interface. */
-export function vrfOf(object: PresentObject): VrfId {
+export function vrfOf(object: ActualObject): VrfId {
   const id = fieldOf(object, 'vrf');
   return typeof id === 'number' ? id : null;
 }
 
 /** Chooses the VRF of an address: the configured one, else its interface's, else that of the prefixes which contain it. */
 export class VrfChoice {
-  readonly #present: PresentObjects;
-  readonly #prefixes: readonly { readonly object: PresentObject; readonly network: IpNetwork | null }[];
+  readonly #actual: ActualObjects;
+  readonly #prefixes: readonly { readonly object: ActualObject; readonly network: IpNetwork | null }[];
 
-  constructor(present: PresentObjects) {
-    this.#present = present;
-    this.#prefixes = present
+  constructor(actual: ActualObjects) {
+    this.#actual = actual;
+    this.#prefixes = actual
       .all('prefix')
       .map((object) => ({ object, network: parseNetwork(textOf(object, 'prefix')) }));
   }
@@ -30,7 +30,7 @@ export class VrfChoice {
   /** Returns the configured VRF, `undefined` if there is none, or a blocking match if it cannot be resolved. */
   configured({ vrfName }: WantedObject): VrfId | Match | undefined {
     if (vrfName == null) return vrfName;
-    const [vrf, other] = this.#present
+    const [vrf, other] = this.#actual
       .all('vrf')
       .filter((object) => isSameName(textOf(object, 'name'), vrfName) || textOf(object, 'rd') === vrfName);
     if (vrf !== undefined && other === undefined) return vrf.id;
@@ -39,7 +39,7 @@ export class VrfChoice {
 
   #lookupError(vrf: string, isAmbiguous: boolean): Message {
     if (isAmbiguous) return netboxFindingMessages.vrfAmbiguous.message({ vrf });
-    const reason = this.#present.unread.get('vrf');
+    const reason = this.#actual.unread.get('vrf');
     return reason === undefined
       ? netboxFindingMessages.vrfNotFound.message({ vrf })
       : netboxFindingMessages.vrfsUnreadable.message({ vrf, reason });
@@ -53,8 +53,8 @@ export class VrfChoice {
    */
   choose(
     address: WantedObject,
-    card: PresentObject | null,
-    existing: readonly PresentObject[],
+    card: ActualObject | null,
+    existing: readonly ActualObject[],
   ): VrfId | Match {
     const configured = this.configured(address);
     if (configured !== undefined) return configured;
@@ -80,6 +80,6 @@ export class VrfChoice {
   }
 }
 
-function tableName({ row }: PresentObject): string {
+function tableName({ row }: ActualObject): string {
   return isRecord(row.vrf) ? String(row.vrf.name) : netboxFindingMessages.globalTable();
 }

@@ -17,7 +17,7 @@ const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, fi
 let commandLinePromises: Promise<string[]> | undefined;
 
 /** Returns the sorted list of promises. It adds keys and runs to the store of `running`. */
-export async function presentPromises(running: RunningStore, filled: Filled): Promise<string[]> {
+export async function currentPromises(running: RunningStore, filled: Filled): Promise<string[]> {
   commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
   const lines = [
     ...manifestPromises(),

@@ -13,7 +13,7 @@ import { type PostgresServer, startPostgres } from '../support/postgresServer.ts
 import { waitUntil } from '../support/processes.ts';
 import { brokenPromises } from './brokenPromises.ts';
 import { lastingRollback } from './fillOperations.ts';
-import { presentPromises } from './presentPromises.ts';
+import { currentPromises } from './presentPromises.ts';
 import type { Recording } from './recordStore.ts';
 import { registrations } from './registeredServers.ts';
 import { losses, type RunningStore, readStore, type StorePlace, startOverStore } from './runningStore.ts';
@@ -187,7 +187,7 @@ for (const version of versions) {
           it('still has every released route, field, option, setting and command', async () => {
             const broken = brokenPromises(
               read('promises.txt').trim().split('\n'),
-              await presentPromises(running, { keys, requests }),
+              await currentPromises(running, { keys, requests }),
             );
             const corrected = existsSync(path.join(folder, 'corrected.txt'))
               ? read('corrected.txt').split('\n')

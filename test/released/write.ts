@@ -7,7 +7,7 @@ import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
-import { presentPromises } from './presentPromises.ts';
+import { currentPromises } from './presentPromises.ts';
 import { recordStore } from './recordStore.ts';
 import { startOverStore } from './runningStore.ts';
 
@@ -36,7 +36,7 @@ async function recordSqliteAndPromises(): Promise<void> {
 
   const running = await startOverStore({ sqlite });
   try {
-    save('promises.txt', `${(await presentPromises(running, recording)).join('\n')}\n`);
+    save('promises.txt', `${(await currentPromises(running, recording)).join('\n')}\n`);
   } finally {
     await running.stop();
   }

@@ -61,8 +61,8 @@ export class UnaskedStops {
       if (guest !== seen[index]) this.#observeGuest(guest, nowMs);
     });
     if (this.#stops.size === 0 || guests.length === seen.length) return;
-    const present = new Set(guests.map(({ vmid }) => vmid));
-    for (const vmid of this.#stops.keys()) if (!present.has(vmid)) this.#stops.delete(vmid);
+    const existing = new Set(guests.map(({ vmid }) => vmid));
+    for (const vmid of this.#stops.keys()) if (!existing.has(vmid)) this.#stops.delete(vmid);
   }
 
   /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */

@@ -136,13 +136,13 @@ function listsOf(known: KnownStates, { records, lostNodes }: Comparison, sight: 
 function departures(known: KnownStates, comparison: Comparison, sight: Sight, list: WatchedList): StateChange[] {
   const { records, isWhole, removed, removedNames, atMs, afterMs } = comparison;
   if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
-  const present = isWhole
+  const existing = isWhole
     ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
     : null;
   const missing =
-    present === null
+    existing === null
       ? removed.flatMap((id) => subjectOfRecord(id) ?? [])
-      : [...known.keys()].filter((subject) => !present.has(subject));
+      : [...known.keys()].filter((subject) => !existing.has(subject));
   return missing.flatMap((subject): StateChange[] => {
     const before = known.get(subject);
     if (listOf(subject) !== list || before === undefined || before.state === 'removed') return [];

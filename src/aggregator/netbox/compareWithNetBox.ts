@@ -85,7 +85,7 @@ export interface Comparison {
 /** Reads Proxmox and NetBox and returns the difference. Writes to neither. */
 export async function compareWithNetBox(options: ComparisonOptions): Promise<Comparison> {
   const { client, config, fleet, changed, onProgress } = options;
-  const present = await readClusters(client).catch(async (error: unknown) => {
+  const actual = await readClusters(client).catch(async (error: unknown) => {
     // If NetBox rejects the token altogether, report that instead of an error about clusters.
     if (!(error instanceof HttpFailure)) await client.get('/status/');
     throw error;
@@ -94,11 +94,11 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   // Both sides are slow and mostly independent, so they are read in parallel.
   const [all, registered, tenants] = await settled([
     fleet.refresh(),
-    readPluginEndpoints(client, present, config.readsPluginChoices === true),
+    readPluginEndpoints(client, actual, config.readsPluginChoices === true),
     readTenants(client, config.tenants ?? {}),
-    readFilters(client, present, changed !== null),
+    readFilters(client, actual, changed !== null),
   ]);
-  const only = knowsGuests(present) ? changed : null;
+  const only = knowsGuests(actual) ? changed : null;
   const records = only === null ? all : recordsOf(all, only);
   const { clusters } = records;
   const settings = {
@@ -109,7 +109,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     excludePrefixes: config.excludePrefixes ?? [],
     includeTemplates: config.includeTemplates ?? true,
     hasVmTypes: release.hasVmTypes,
-    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, present),
+    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, actual),
     withRecords: changed === null,
   };
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>
@@ -131,9 +131,9 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const [wanted] = await settled([
     readingParts,
     only === null
-      ? readMembers(client, wantedObjects({ records, ...none }, settings), present)
+      ? readMembers(client, wantedObjects({ records, ...none }, settings), actual)
       : readingParts.then((objects) =>
-          readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0, matchOptions),
+          readGuests(client, objects, actual, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),
   ]);
   const parsesMetadata = config.parsesMetadata === true;
@@ -141,21 +141,21 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     client,
     source: await readingSource,
     settings,
-    present,
+    actual,
     matchOptions,
     parsesMetadata,
   });
-  await readMatchCandidates(client, wanted, present, matchOptions);
+  await readMatchCandidates(client, wanted, actual, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
-  const draft = reconcile(wanted, present, matchOptions);
+  const draft = reconcile(wanted, actual, matchOptions);
   const deletable = draft.orphans
     .filter(({ isMarked }) => isMarked || options.previewsAllOrphans === true)
     .map(({ id }) => id);
-  const plan = (await readDoomed(client, present, draft, deletable))
-    ? reconcile(wanted, present, matchOptions)
+  const plan = (await readDoomed(client, actual, draft, deletable))
+    ? reconcile(wanted, actual, matchOptions)
     : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { nameOfKey } from '../../netbox/match.ts';
-import { fieldOf, memoryOf, type PresentObject, textOf } from '../../netbox/present.ts';
+import { fieldOf, memoryOf, type ActualObject, textOf } from '../../netbox/present.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import { atFirst, fact, isRef, type WantedObject, type WantedObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
@@ -14,8 +14,8 @@ export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 export interface PlacementContext {
   readonly wanted: WantedObjects;
   readonly subjects: SubjectMatching;
-  readonly clusters: ReadonlyMap<number, PresentObject>;
-  readonly devices: ReadonlyMap<number, PresentObject>;
+  readonly clusters: ReadonlyMap<number, ActualObject>;
+  readonly devices: ReadonlyMap<number, ActualObject>;
   readonly siteIds: ReadonlySet<number>;
   /** Site IDs by location ID. */
   readonly locationSites: ReadonlyMap<number, number | null>;
@@ -24,7 +24,7 @@ export interface PlacementContext {
 /** Returns the site of each location that one of the clusters is scoped to. */
 export async function readLocationSites(
   client: NetBoxClient,
-  clusters: readonly PresentObject[],
+  clusters: readonly ActualObject[],
 ): Promise<Map<number, number | null>> {
   const ids = clusters
     .filter((cluster) => fieldOf(cluster, 'scope_type') === 'dcim.location')
@@ -79,10 +79,10 @@ export function applyPlacement(
 /** Returns the requested cluster if it is usable and differs from the guest's own. */
 function requestedCluster(
   id: number | undefined,
-  ownCluster: PresentObject | null,
+  ownCluster: ActualObject | null,
   context: PlacementContext,
   errors: string[],
-): PresentObject | null {
+): ActualObject | null {
   if (id === undefined || id === ownCluster?.id) return null;
   const cluster = context.clusters.get(id);
   if (cluster === undefined) errors.push(pluginRuleMessages.idNotFound({ field: 'cluster', id }));
@@ -96,10 +96,10 @@ function requestedCluster(
 function requestedDevice(
   id: number | undefined,
   vm: WantedObject,
-  { cluster, otherCluster }: Readonly<Record<'cluster' | 'otherCluster', PresentObject | null>>,
+  { cluster, otherCluster }: Readonly<Record<'cluster' | 'otherCluster', ActualObject | null>>,
   context: PlacementContext,
   errors: string[],
-): PresentObject | null {
+): ActualObject | null {
   if (id === undefined) return null;
   const device = context.devices.get(id);
   if (device === undefined) {
@@ -130,7 +130,7 @@ function requestedSite(
   return null;
 }
 
-function siteOfCluster(cluster: PresentObject | null, { locationSites }: PlacementContext): number | null {
+function siteOfCluster(cluster: ActualObject | null, { locationSites }: PlacementContext): number | null {
   if (cluster === null) return null;
   const scopeType = fieldOf(cluster, 'scope_type');
   const scopeId = Number(fieldOf(cluster, 'scope_id'));
@@ -138,11 +138,11 @@ function siteOfCluster(cluster: PresentObject | null, { locationSites }: Placeme
   return scopeType === 'dcim.site' ? scopeId : null;
 }
 
-function matchedObject(key: string | null, { subjects }: PlacementContext): PresentObject | null {
+function matchedObject(key: string | null, { subjects }: PlacementContext): ActualObject | null {
   const match = subjects.of(key);
   return match.state === 'found' ? match.object : null;
 }
 
-function isMatched(cluster: PresentObject, context: PlacementContext): boolean {
+function isMatched(cluster: ActualObject, context: PlacementContext): boolean {
   return context.wanted.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
 }

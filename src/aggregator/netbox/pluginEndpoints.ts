@@ -1,7 +1,7 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/pluginFeatures.ts';
-import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
+import { fieldOf, isRecord, type ActualObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
@@ -26,7 +26,7 @@ export class UnreadChoices extends Error {}
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   withChoices: boolean,
 ): Promise<RegisteredEndpoint[] | null> {
   const fields = [
@@ -37,7 +37,7 @@ export async function readPluginEndpoints(
   if (rows.length === 0 && !withChoices) return [];
   const [settings, nodes] = await settled([
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
-    readRecords(client, present, 'pluginNode'),
+    readRecords(client, actual, 'pluginNode'),
   ]);
   const isRefused = settings instanceof NetBoxRefusal;
   if (isRefused && withChoices)
@@ -88,12 +88,12 @@ export async function endpointsOfClusters(
   client: NetBoxClient,
   registered: readonly RegisteredEndpoint[],
   { clusters, nodes }: Pick<FleetRecords, 'clusters' | 'nodes'>,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): Promise<ReadonlyMap<string, PluginEndpoint>> {
   const found = new Map<string, PluginEndpoint>();
   if (registered.length === 0) return found;
   const byName = async (name: string): Promise<RegisteredEndpoint[]> => {
-    const records = (await readRecords(client, present, 'pluginCluster')).filter(
+    const records = (await readRecords(client, actual, 'pluginCluster')).filter(
       (record) => textOf(record, 'name') === name,
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));

@@ -4,7 +4,7 @@ import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
 import type { MatchOptions } from '../../netbox/match.ts';
 import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
-import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from '../../netbox/present.ts';
+import { fieldOf, memoryOf, type ActualObject, type ActualObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import type { WantedObjects } from '../../netbox/wanted.ts';
@@ -25,7 +25,7 @@ export interface PluginRuleOptions {
   readonly source: FleetSource;
   readonly settings: NetBoxSettings;
   /** The NetBox objects read so far, including the clusters' devices and VMs. */
-  readonly present: PresentObjects;
+  readonly actual: ActualObjects;
   readonly matchOptions: MatchOptions;
   /** True if the plugin's request enables description metadata, regardless of its settings. */
   readonly parsesMetadata: boolean;
@@ -42,15 +42,15 @@ const metadataFields: ReadonlyMap<string, { readonly path: string; readonly flag
 
 /** Applies the plugin's tenant rules and description metadata to the desired VMs, and reports unsupported settings. */
 export async function applyPluginRules(wanted: WantedObjects, options: PluginRuleOptions): Promise<void> {
-  const { client, source, settings, present } = options;
+  const { client, source, settings, actual } = options;
   const endpoints = [...(settings.endpoints?.values() ?? [])];
   const warnings = endpoints.flatMap(({ features }) => features?.unsupported ?? []);
   for (const warning of new Map(
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
     wanted.remark(null, pluginSettingMessages.label(), warning);
-  const synced = new Map<string, PresentObject>();
-  for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => present.all(kind)))
+  const synced = new Map<string, ActualObject>();
+  for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     synced.set(`${object.kind}:${memoryOf(object)?.id}`, object);
   const idIn = (key: string, field: string): number | null => {
     const object = synced.get(key);
@@ -76,7 +76,7 @@ export async function applyPluginRules(wanted: WantedObjects, options: PluginRul
     }
   }
   if (!parsesMetadata) return;
-  await readRelocatedVms(client, present);
+  await readRelocatedVms(client, actual);
   await applyMetadata(guestsWithMetadata, wanted, options);
 }
 
@@ -135,25 +135,25 @@ async function applyMetadata(
 async function readPlacementContext(
   blocks: readonly ReadonlyMap<string, number>[],
   wanted: WantedObjects,
-  { client, present, matchOptions }: PluginRuleOptions,
+  { client, actual, matchOptions }: PluginRuleOptions,
 ): Promise<PlacementContext | null> {
   const idsOf = (field: string): number[] => [...new Set(blocks.flatMap((ids) => ids.get(field) ?? []))];
   if (placementFields.every((field) => idsOf(field).length === 0)) return null;
-  await readDevices(client, present, idsOf('device'));
+  await readDevices(client, actual, idsOf('device'));
   const sites = await ifAvailable(
     listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsOf('site')),
   );
   const byId = (kind: 'cluster' | 'device') =>
-    new Map(present.all(kind).map((object) => [object.id, object]));
+    new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
     wanted,
-    subjects: tentative(wanted, present, matchOptions),
+    subjects: tentative(wanted, actual, matchOptions),
     clusters: byId('cluster'),
     devices: byId('device'),
     siteIds: new Set(sites?.map(({ id }) => id)),
     locationSites: await readLocationSites(
       client,
-      idsOf('cluster').flatMap((id) => present.get('cluster', id) ?? []),
+      idsOf('cluster').flatMap((id) => actual.get('cluster', id) ?? []),
     ),
   };
 }

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { objectTypes } from '../../netbox/kinds.ts';
-import { isRecord, type PresentObjects } from '../../netbox/present.ts';
+import { isRecord, type ActualObjects } from '../../netbox/present.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
@@ -56,7 +56,7 @@ const dependentKinds: readonly {
 /** Reads the services, journal entries and other objects that deleting these objects would delete too. */
 export async function readDependents(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   doomed: Doomed,
 ): Promise<void> {
   await Promise.all(
@@ -80,7 +80,7 @@ export async function readDependents(
             (owner) => objectTypes[owner] === row[type] && doomed[owner].includes(Number(row[id])),
           );
           if (kind !== undefined)
-            present.addDependent(
+            actual.addDependent(
               kind,
               Number(row[id]),
               `${noun} ${plainText(String(row.display ?? row.id), 80)}`,
@@ -88,7 +88,7 @@ export async function readDependents(
         }
       } catch (error) {
         if (!(error instanceof NetBoxRefusal)) throw error;
-        present.unreadDependents.add(noun);
+        actual.unreadDependents.add(noun);
       }
     }),
   );

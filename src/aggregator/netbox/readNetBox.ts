@@ -20,7 +20,7 @@ import {
 import { type MatchOptions, newObject } from '../../netbox/match.ts';
 import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
-import { fieldOf, memoryOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
+import { fieldOf, memoryOf, type ActualObject, ActualObjects, textOf } from '../../netbox/present.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
 import { syncTagSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
@@ -39,17 +39,17 @@ const maxSingleLookups = 4;
 /** Reads NetBox lists into a collection of objects. */
 class Reading {
   readonly #client: NetBoxClient;
-  readonly #present: PresentObjects;
+  readonly #actual: ActualObjects;
 
-  constructor(client: NetBoxClient, present: PresentObjects) {
+  constructor(client: NetBoxClient, actual: ActualObjects) {
     this.#client = client;
-    this.#present = present;
+    this.#actual = actual;
   }
 
   async all(kind: NetBoxKind, filter: Filter = []): Promise<void> {
     const { path, reads } = kindFacts[kind];
     try {
-      this.#present.add(
+      this.#actual.add(
         kind,
         await this.#client.list(path, [['fields', ['id', ...reads].join(',')], ...filter]),
       );
@@ -60,7 +60,7 @@ class Reading {
         throw new Error(
           netboxSyncMessages.requiredListFailed({ kind: kindFacts[kind].noun, reason: error.message }),
         );
-      this.#present.unread.set(kind, why);
+      this.#actual.unread.set(kind, why);
     }
   }
 
@@ -71,9 +71,9 @@ class Reading {
 
   /** Reads objects by ID, unless they were read already. */
   async byId(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
-    const unread = ids.filter((id) => this.#present.get(kind, id) === undefined);
+    const unread = ids.filter((id) => this.#actual.get(kind, id) === undefined);
     await this.any(kind, 'id', unread);
-    this.#present.noteRequested(kind, unread);
+    this.#actual.noteRequested(kind, unread);
   }
 
   /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
@@ -83,7 +83,7 @@ class Reading {
         this.any(
           kind,
           kind === 'deviceInterface' ? 'device_id' : 'virtual_machine_id',
-          ownersOfUnreadParts(kind, owners, this.#present),
+          ownersOfUnreadParts(kind, owners, this.#actual),
         ),
       ),
     );
@@ -96,7 +96,7 @@ class Reading {
       hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
       hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
     ]);
-    if (hosts.length === 0 || (this.#present.all('vrf').length === 0 && !this.#present.unread.has('vrf')))
+    if (hosts.length === 0 || (this.#actual.all('vrf').length === 0 && !this.#actual.unread.has('vrf')))
       return;
     // The filter takes one address.
     if (hosts.length > maxSingleLookups) await this.all('prefix');
@@ -106,7 +106,7 @@ class Reading {
   /** Reads the plugin's records that can exist, given the objects read so far. */
   async records(wanted: WantedObjects): Promise<void> {
     await Promise.all(
-      recordKindsToQuery(wanted, this.#present).map((kind) =>
+      recordKindsToQuery(wanted, this.#actual).map((kind) =>
         kind === 'task' ? this.#tasks(wanted.ofKind('task')) : this.all(kind),
       ),
     );
@@ -114,15 +114,15 @@ class Reading {
 
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
   async vlans(wanted: WantedObjects, subjects: SubjectMatching): Promise<void> {
-    const present = this.#present;
-    await this.any('vlan', 'vid', vidsToQuery(wanted, present, subjects));
-    const groups = present
+    const actual = this.#actual;
+    await this.any('vlan', 'vid', vidsToQuery(wanted, actual, subjects));
+    const groups = actual
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
       .filter((group) => typeof group === 'number');
     await Promise.all([
       this.any('vlanGroup', 'id', [...new Set(groups)]),
-      groups.length === 0 || present.wasRequested('site') ? null : this.all('site'),
+      groups.length === 0 || actual.wasRequested('site') ? null : this.all('site'),
     ]);
   }
 
@@ -132,7 +132,7 @@ class Reading {
    */
   async #tasks(tasks: readonly WantedObject[]): Promise<void> {
     for (const field of ['start_time', 'upid']) {
-      const found = new Set<unknown>(this.#present.all('task').map((task) => textOf(task, 'upid')));
+      const found = new Set<unknown>(this.#actual.all('task').map((task) => textOf(task, 'upid')));
       const values = tasks
         .filter(({ fields }) => !found.has(fields.upid?.value))
         .map(({ fields }) => fields[field]?.value)
@@ -145,19 +145,19 @@ class Reading {
 /** Returns the plugin's cluster or node records, reading them at most once. */
 export async function readRecords(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   kind: 'pluginCluster' | 'pluginNode',
-): Promise<readonly PresentObject[]> {
-  if (!present.wasRequested(kind)) await new Reading(client, present).all(kind);
-  return present.all(kind);
+): Promise<readonly ActualObject[]> {
+  if (!actual.wasRequested(kind)) await new Reading(client, actual).all(kind);
+  return actual.all(kind);
 }
 
 /** Reads NetBox's clusters, which every comparison begins with. */
-export async function readClusters(client: NetBoxClient): Promise<PresentObjects> {
-  const present = new PresentObjects();
-  await new Reading(client, present).all('cluster');
-  takeNestedObjects(present);
-  return present;
+export async function readClusters(client: NetBoxClient): Promise<ActualObjects> {
+  const actual = new ActualObjects();
+  await new Reading(client, actual).all('cluster');
+  takeNestedObjects(actual);
+  return actual;
 }
 
 /**
@@ -168,18 +168,18 @@ export async function readClusters(client: NetBoxClient): Promise<PresentObjects
  */
 export async function readFilters(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   forSingleGuests: boolean,
 ): Promise<void> {
-  const read = new Reading(client, present);
+  const read = new Reading(client, actual);
   await Promise.all([
-    isSyncTagKnown(present) ? null : read.all('tag'),
+    isSyncTagKnown(actual) ? null : read.all('tag'),
     forSingleGuests ? read.all('customField') : null,
   ]);
 }
 
-function isSyncTagKnown(present: PresentObjects): boolean {
-  return present.all('tag').some((tag) => textOf(tag, 'slug') === syncTagSlug);
+function isSyncTagKnown(actual: ActualObjects): boolean {
+  return actual.all('tag').some((tag) => textOf(tag, 'slug') === syncTagSlug);
 }
 
 /**
@@ -191,14 +191,14 @@ function isSyncTagKnown(present: PresentObjects): boolean {
 export async function readMembers(
   client: NetBoxClient,
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
 ): Promise<void> {
-  const read = new Reading(client, present);
+  const read = new Reading(client, actual);
   // The plugin may have linked a cluster of any name.
-  if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, present).length > 0)
-    await readRecords(client, present, 'pluginCluster');
-  const clusters = clusterIds(wanted, present);
-  const marked = isSyncTagKnown(present) ? [syncTagSlug] : [];
+  if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, actual).length > 0)
+    await readRecords(client, actual, 'pluginCluster');
+  const clusters = clusterIds(wanted, actual);
+  const marked = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
     read.any('vmInterface', 'cluster_id', clusters),
@@ -212,10 +212,10 @@ export async function readMembers(
 }
 
 /** Reads the synced VMs that description metadata has placed in clusters that are not synced from Proxmox. */
-export async function readRelocatedVms(client: NetBoxClient, present: PresentObjects): Promise<void> {
-  if (!isSyncTagKnown(present)) return;
-  const read = new Reading(client, present);
-  const ids = present.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
+export async function readRelocatedVms(client: NetBoxClient, actual: ActualObjects): Promise<void> {
+  if (!isSyncTagKnown(actual)) return;
+  const read = new Reading(client, actual);
+  const ids = actual.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
   await Promise.all(
     queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', syncTagSlug], ...chunk])),
   );
@@ -224,15 +224,15 @@ export async function readRelocatedVms(client: NetBoxClient, present: PresentObj
 /** Reads the devices with these IDs, unless they were read already. */
 export function readDevices(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   ids: readonly number[],
 ): Promise<void> {
-  return new Reading(client, present).byId('device', ids);
+  return new Reading(client, actual).byId('device', ids);
 }
 
 /** Whether NetBox has the custom fields that are needed to query single guests. */
-export function knowsGuests(present: PresentObjects): boolean {
-  const names = present.all('customField').map((field) => textOf(field, 'name'));
+export function knowsGuests(actual: ActualObjects): boolean {
+  const names = actual.all('customField').map((field) => textOf(field, 'name'));
   return names.includes(memoryField) && names.includes(vmidField);
 }
 
@@ -245,13 +245,13 @@ export function knowsGuests(present: PresentObjects): boolean {
 export async function readGuests(
   client: NetBoxClient,
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   hasRecords: boolean,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new Reading(client, present);
+  const read = new Reading(client, actual);
   const matched = (kind: NotedKind): number[] =>
-    matchedIds(kind, wanted, tentative(wanted, present, options));
+    matchedIds(kind, wanted, tentative(wanted, actual, options));
   const clusters = matched('cluster');
   const guests = wanted.ofKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
@@ -260,7 +260,7 @@ export async function readGuests(
     read.any('vm', `cf_${vmidField}`, vmids),
     read.any('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (unnoted('vm', wanted, present).length > 0) await read.any('vm', 'cluster_id', clusters);
+  if (unnoted('vm', wanted, actual).length > 0) await read.any('vm', 'cluster_id', clusters);
   const machines = matched('vm');
   await Promise.all([
     read.any('vmInterface', 'virtual_machine_id', machines),
@@ -277,10 +277,10 @@ export async function readGuests(
  */
 export function tentative(
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   options: MatchOptions,
 ): SubjectMatching {
-  return new SubjectMatching(wanted, present, { ...options, adopts: () => true });
+  return new SubjectMatching(wanted, actual, { ...options, adopts: () => true });
 }
 
 /**
@@ -290,27 +290,27 @@ export function tentative(
 export async function readMatchCandidates(
   client: NetBoxClient,
   wanted: WantedObjects,
-  present: PresentObjects,
+  actual: ActualObjects,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new Reading(client, present);
-  const knownClusters = clusterIds(wanted, present);
-  takeNestedObjects(present);
-  let subjects = tentative(wanted, present, options);
+  const read = new Reading(client, actual);
+  const knownClusters = clusterIds(wanted, actual);
+  takeNestedObjects(actual);
+  let subjects = tentative(wanted, actual, options);
   const unknown = (kind: NotedKind): WantedObject[] => unidentified(kind, wanted, subjects);
   const hasUnknown = notedKinds.some((kind) => unknown(kind).length > 0);
-  const hosts = addressesToQuery(wanted, present, subjects).map(({ fields }) =>
+  const hosts = addressesToQuery(wanted, actual, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
   const nodeHosts = unknown('device').flatMap(({ identity }) => identity?.hosts ?? []);
   await Promise.all([
     ...(['tag', 'role', 'vmType', 'customField'] as const)
-      .filter((kind) => isListNeeded(kind, wanted, present))
+      .filter((kind) => isListNeeded(kind, wanted, actual))
       .map((kind) => read.all(kind)),
     read.any(
       'deviceType',
       'slug',
-      isListNeeded('deviceType', wanted, present) ? slugsOf('deviceType', wanted) : [],
+      isListNeeded('deviceType', wanted, actual) ? slugsOf('deviceType', wanted) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
       const targets = unknown(kind).flatMap(({ memory }) => options.mappings.get(memory?.id ?? '') ?? []);
@@ -321,7 +321,7 @@ export async function readMatchCandidates(
       return [
         read.any(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
         read.byId(kind, [
-          ...(kind === 'device' ? linkedIds(kind, wanted, present) : []),
+          ...(kind === 'device' ? linkedIds(kind, wanted, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
         ]),
       ];
@@ -331,7 +331,7 @@ export async function readMatchCandidates(
     ]),
     read.any('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
     read.ipam(wanted, [...new Set(hosts)]),
-    ...(namesNewThings(wanted, present, subjects)
+    ...(namesNewThings(wanted, actual, subjects)
       ? [
           read.any('manufacturer', 'slug', slugsOf('manufacturer', wanted)),
           read.all('site'),
@@ -341,22 +341,22 @@ export async function readMatchCandidates(
       : []),
   ]);
   if (hasUnknown) {
-    subjects = tentative(wanted, present, options);
+    subjects = tentative(wanted, actual, options);
     await Promise.all(
-      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, wanted, present, subjects))),
+      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, wanted, actual, subjects))),
     );
-    subjects = tentative(wanted, present, options);
+    subjects = tentative(wanted, actual, options);
     const clusters = matchedIds('cluster', wanted, subjects).filter((id) => !knownClusters.includes(id));
     await Promise.all(
       (['vmInterface', 'vm', 'device'] as const).map((kind) => read.any(kind, 'cluster_id', clusters)),
     );
-    if (clusters.length > 0) subjects = tentative(wanted, present, options);
+    if (clusters.length > 0) subjects = tentative(wanted, actual, options);
   }
   await Promise.all([
     read.records(wanted),
     read.parts({ vm: matchedIds('vm', wanted, subjects), device: matchedIds('device', wanted, subjects) }),
   ]);
-  takeNestedObjects(present);
+  takeNestedObjects(actual);
   await read.vlans(wanted, subjects);
 }
 
@@ -367,11 +367,11 @@ export async function readMatchCandidates(
  */
 export async function readDoomed(
   client: NetBoxClient,
-  present: PresentObjects,
+  actual: ActualObjects,
   plan: NetBoxPlan,
   vms: readonly number[],
 ): Promise<boolean> {
-  const read = new Reading(client, present);
+  const read = new Reading(client, actual);
   await Promise.all([read.parts({ vm: vms, device: [] }), read.any('ipAddress', 'virtual_machine_id', vms)]);
   const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
   const leaving = (kind: NetBoxKind): number[] =>
@@ -382,17 +382,17 @@ export async function readDoomed(
       .flatMap(({ id }) => id ?? []);
   const cards = [
     ...leaving('vmInterface'),
-    ...present
+    ...actual
       .all('vmInterface')
       .filter((card) => vms.includes(Number(fieldOf(card, 'virtual_machine'))))
       .map(({ id }) => id),
   ];
-  const byCard = addressesByInterface(present);
+  const byCard = addressesByInterface(actual);
   const addresses = [
     ...leaving('ipAddress'),
     ...cards.flatMap((card) => byCard.get(card)).map(({ id }) => id),
   ];
-  await readDependents(client, present, { vm: vms, vmInterface: cards, ipAddress: addresses });
+  await readDependents(client, actual, { vm: vms, vmInterface: cards, ipAddress: addresses });
   return vms.length + cards.length + addresses.length > 0;
 }
 

@@ -1,6 +1,6 @@
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import { kindFacts } from '../../netbox/kinds.ts';
-import { isRecord, memoryOf, type PresentObject } from '../../netbox/present.ts';
+import { isRecord, memoryOf, type ActualObject } from '../../netbox/present.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 import { pageOf } from './report.ts';
@@ -16,7 +16,7 @@ export async function readObjects(client: NetBoxClient, url: string): Promise<Ne
   const read = async (
     kind: 'cluster' | 'device' | 'vm',
     filter: readonly (readonly [string, string | number])[],
-  ): Promise<PresentObject[]> => {
+  ): Promise<ActualObject[]> => {
     const rows = await client.list(kindFacts[kind].path, [['fields', fields], ...filter]);
     return rows.flatMap((row) => {
       const object = isRecord(row) && typeof row.id === 'number' ? { kind, id: row.id, row } : null;
@@ -32,7 +32,7 @@ export async function readObjects(client: NetBoxClient, url: string): Promise<Ne
   return [...clusters, ...members.flat()].map((object) => toObject(object, url));
 }
 
-function toObject(object: PresentObject, url: string): NetBoxObject {
+function toObject(object: ActualObject, url: string): NetBoxObject {
   const { kind, id, row } = object;
   return {
     subject: `${kind}:${memoryOf(object)?.id}`,

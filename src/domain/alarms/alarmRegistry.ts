@@ -151,9 +151,9 @@ export class AlarmRegistry {
    * they are recalculated.
    */
   #clearEndedAcknowledgements(clusterId: string, alarms: readonly Alarm[]): void {
-    const present = new Set(alarms.map(({ id }) => id));
+    const activeIds = new Set(alarms.map(({ id }) => id));
     const endedIds = [...(this.#seen.get(clusterId)?.keys() ?? [])].filter(
-      (id) => !present.has(id) && !isRisk({ kind: id.slice(0, id.indexOf(' ')) as AlarmKind }),
+      (id) => !activeIds.has(id) && !isRisk({ kind: id.slice(0, id.indexOf(' ')) as AlarmKind }),
     );
     this.acknowledgements.end(endedIds);
     const entry = this.#source.clusterEntry(clusterId);

@@ -71,12 +71,12 @@ function lossAlarm(scene: ClusterScene): Alarm {
   const { source, entry, context } = scene;
   const { quorum } = entry.record;
   const lost = source.lostNodes(entry.id);
-  const present = [...source.index(entry.id).ids.node]
+  const online = [...source.index(entry.id).ids.node]
     .flatMap((id) => source.node(id)?.name ?? [])
     .filter((name) => !lost.includes(name));
   const atRisk = [
     ...haGuests(source, entry.id),
-    ...guestsOn(scene, [...lost, ...guardedNodes(scene, present)]),
+    ...guestsOn(scene, [...lost, ...guardedNodes(scene, online)]),
   ];
   const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
   const unseenGuests = guestsOn(scene, lost).length;
@@ -97,7 +97,7 @@ function lossAlarm(scene: ClusterScene): Alarm {
         ? []
         : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
       ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
-      ...resetText(scene, present),
+      ...resetText(scene, online),
       ...(refused === null ? [] : [refused.caveat]),
     ].join(' '),
     guests,

@@ -199,7 +199,7 @@ function removeFrom(map: Map<string, Set<string>>, key: string, id: string): voi
   if (known.size === 0) map.delete(key);
 }
 
-function toggle(set: Set<string>, id: string, present: boolean): void {
-  if (present) set.add(id);
+function toggle(set: Set<string>, id: string, isMember: boolean): void {
+  if (isMember) set.add(id);
   else set.delete(id);
 }

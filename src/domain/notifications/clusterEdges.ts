@@ -26,16 +26,16 @@ export class ClusterTransitions {
    * existed before and cause no transition.
    */
   observe(signs: readonly Sign[], isComplete: boolean, nowMs: number): void {
-    const present = new Set<string>();
+    const activeKeys = new Set<string>();
     for (const { transition, subject, alarm } of signs) {
       const key = `${transition} ${subject}`;
-      present.add(key);
+      activeKeys.add(key);
       const cell = this.#known.get(key)?.cell ?? this.#newCell(nowMs);
       this.#known.set(key, { transition, subject, alarm, cell });
       cell.observe(true, nowMs);
     }
     for (const [key, { cell }] of this.#known)
-      if (!present.has(key)) cell.observe(isComplete ? false : null, nowMs);
+      if (!activeKeys.has(key)) cell.observe(isComplete ? false : null, nowMs);
     this.#hasBaseline ||= isComplete;
   }
 

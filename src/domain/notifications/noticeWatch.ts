@@ -67,8 +67,8 @@ export class NotificationMonitor implements Disposable {
   #modelChanged(change: ModelChange): void {
     const { model } = this.#options;
     const known = model.clusters().map(({ id }) => id);
-    const present = new Set(known);
-    for (const id of this.#clusters.keys()) if (!present.has(id)) this.#clusters.delete(id);
+    const currentIds = new Set(known);
+    for (const id of this.#clusters.keys()) if (!currentIds.has(id)) this.#clusters.delete(id);
     const touched = new Set(
       [...change.changed, ...change.removed, ...change.contexts].flatMap((id) => model.clusterIdOf(id) ?? []),
     );

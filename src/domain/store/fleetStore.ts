@@ -109,12 +109,12 @@ export class FleetStore {
    */
   applySnapshot(snapshot: FleetSnapshot, nowMs: number, unreadable: readonly string[] = []): void {
     this.#startOver(snapshot, nowMs);
-    const present = new Set<string>(unreadable);
-    for (const name of fleetListNames) for (const record of snapshot[name]) present.add(record.id);
+    const received = new Set<string>(unreadable);
+    for (const name of fleetListNames) for (const record of snapshot[name]) received.add(record.id);
     const staleIds: string[] = [];
     for (const name of fleetListNames)
       for (const [id, record] of this.#maps[name])
-        if (!present.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) staleIds.push(id);
+        if (!received.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) staleIds.push(id);
     this.#apply(snapshot, staleIds, unreadable);
   }
 
@@ -137,16 +137,16 @@ export class FleetStore {
 
   /** Applies the next part of a cluster. With the last part, records that were in none of the parts are removed. */
   applyPart({ cluster, isLast, records }: FleetPart, unreadable: readonly string[] = []): void {
-    const present = this.#awaited.get(cluster);
-    if (present === undefined) return;
-    for (const list of memberLists) for (const { id } of records[list]) present.add(id);
-    for (const id of unreadable) present.add(id);
+    const received = this.#awaited.get(cluster);
+    if (received === undefined) return;
+    for (const list of memberLists) for (const { id } of records[list]) received.add(id);
+    for (const id of unreadable) received.add(id);
     const staleIds: string[] = [];
     if (isLast) {
       this.#awaited.delete(cluster);
       if (!this.#memory.holds(cluster))
         for (const list of memberLists)
-          for (const id of this.idsOf(cluster, list)) if (!present.has(id)) staleIds.push(id);
+          for (const id of this.idsOf(cluster, list)) if (!received.has(id)) staleIds.push(id);
     }
     this.#apply(records, staleIds, unreadable);
   }

@@ -119,10 +119,10 @@ export async function runWizard<Draft>(
   let index = 0;
   let isBack = false;
   for (;;) {
-    const present = steps(draft);
-    const step = present[index];
+    const currentSteps = steps(draft);
+    const step = currentSteps[index];
     if (step === undefined) return true;
-    const result = await step(draft, { title, step: index + 1, totalSteps: present.length, isBack });
+    const result = await step(draft, { title, step: index + 1, totalSteps: currentSteps.length, isBack });
     if (result === 'cancelled') return false;
     isBack = result === 'back';
     index = isBack ? Math.max(0, index - 1) : index + 1;

@@ -12,8 +12,8 @@ export function processStarted(subject: Subject): void {
   if (view !== 'online') {
     if (round.isOffline(record.node)) round.change(sid, 'fence');
     if (view !== 'maintenance') return;
-    const present = round.records[sid];
-    if (present?.node !== undefined) present.maintenance_node = present.node;
+    const latest = round.records[sid];
+    if (latest?.node !== undefined) latest.maintenance_node = latest.node;
   }
   if (config.state === 'disabled' || config.state === 'stopped') {
     round.change(sid, 'request_stop');
@@ -24,9 +24,9 @@ export function processStarted(subject: Subject): void {
     return;
   }
   // The change to `fence` above replaces the record, and a result for the old record does not apply to the new one.
-  const present = round.records[sid] ?? record;
+  const latest = round.records[sid] ?? record;
   const current: Subject =
-    present === record ? subject : { ...subject, record: present, result: round.results.get(present.uid) };
+    latest === record ? subject : { ...subject, record: latest, result: round.results.get(latest.uid) };
   if (current.record.cmd !== undefined) {
     followCommand(current);
     return;
@@ -48,8 +48,8 @@ function followCommand({ round, sid, record }: Subject): void {
     round.change(sid, 'request_stop', { timeout: argument });
     env.setServiceState(sid, 'stopped');
   } else env.err();
-  const present = round.records[sid];
-  if (present !== undefined) delete present.cmd;
+  const latest = round.records[sid];
+  if (latest !== undefined) delete latest.cmd;
 }
 
 /** Returns the placement preference that follows from the last job, or `null` if the service entered the error state. */

@@ -78,7 +78,7 @@ function changeInTask(context: WriteContext): string | null {
         {
           share: 1,
           run(task, nowMs) {
-            checkPresent(context, guest);
+            checkLockAndDigest(context, guest);
             task.log.push(`update VM ${guest.vmid}: ${shownParams(params)}`);
             applyChange(context, guest, node, nowMs, change, task.log);
           },
@@ -134,7 +134,7 @@ function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
   ]);
   checkDisks(context, type, settings);
   requireBridges(context, settings);
-  checkPresent(context, guest);
+  checkLockAndDigest(context, guest);
   requireMtu(type, settings);
   const memory = Number(params.memory ?? guest.pending.get('memory') ?? guest.config.get('memory') ?? 512);
   const balloon = Number(params.balloon ?? guest.pending.get('balloon') ?? guest.config.get('balloon') ?? 0);
@@ -144,7 +144,7 @@ function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
 }
 
 /** Checks the lock and the digest. This runs at the call, and again in the task. */
-function checkPresent(context: WriteContext, guest: GuestWorld): void {
+function checkLockAndDigest(context: WriteContext, guest: GuestWorld): void {
   const { params } = context;
   const isSame = params.digest === undefined || params.digest === digestOfGuest(guest);
   if (guest.type === 'lxc') {

@@ -52,7 +52,7 @@ export const powerRoutes = forBothTypes((type) =>
 /** Runs a power action, and returns the task ID. */
 export function power(context: WriteContext, action: Action): string {
   if (action === 'start') requireQuorum(context);
-  const guest = presentGuest(context, action);
+  const guest = findGuest(context, action);
   if (typeof guest === 'string') return guest;
   checkAtCall(guest, action);
   if (action !== 'reboot' && action !== 'reset' && isManaged(context.view.cluster.store, guest))
@@ -79,7 +79,7 @@ function requestHaAction(context: WriteContext, guest: GuestWorld, action: 'star
 }
 
 /** Returns the guest, or a failing task for actions that look the guest up only in their task. */
-function presentGuest(context: WriteContext, action: Action): GuestWorld | string {
+function findGuest(context: WriteContext, action: Action): GuestWorld | string {
   const { parameters, view, live, user } = context;
   const isVm = parameters.type === 'qemu';
   const node = parameters.node ?? '';

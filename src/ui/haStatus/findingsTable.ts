@@ -59,9 +59,9 @@ export class FindingsTable {
   patch(clusters: readonly ClusterEntry[]): TablePatch | null {
     const upserted: TableRow[] = [];
     const removed: string[] = [];
-    const present = new Map(clusters.map((entry) => [entry.id, entry]));
-    for (const id of new Set([...this.#shown.keys(), ...present.keys()])) {
-      const entry = present.get(id);
+    const entriesById = new Map(clusters.map((entry) => [entry.id, entry]));
+    for (const id of new Set([...this.#shown.keys(), ...entriesById.keys()])) {
+      const entry = entriesById.get(id);
       const reported = this.#model.findings(id);
       if (entry !== undefined && this.#shown.has(id) && this.#shown.get(id) === reported) continue;
       if (entry === undefined) this.#shown.delete(id);

@@ -71,7 +71,7 @@ function withSettings(
 ): HaResource {
   const { vmid, name, node, cluster, status } = guest;
   const state = status === 'stopped' ? 'stopped' : 'started';
-  const present: HaResource = resourceFor(model, clusterId, guest) ?? {
+  const current: HaResource = resourceFor(model, clusterId, guest) ?? {
     id: `ha:${cluster}/${sidOf(guest)}`,
     cluster,
     sid: sidOf(guest),
@@ -94,7 +94,7 @@ function withSettings(
     stateSinceMs: null,
   };
   return {
-    ...present,
+    ...current,
     ...(typeof group === 'string' ? { group: group === '' ? null : group } : {}),
     ...(typeof failback === 'boolean' ? { failback } : {}),
   };

@@ -21,11 +21,11 @@ export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): St
 
 /** Whether the whole stage failed, as opposed to a few objects that NetBox always rejects. */
 function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
-  const present = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
+  const existingKinds = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
   return (
     written.length === 0 &&
     failed.length > 0 &&
-    failed.every(({ change, isForbidden }) => isForbidden === true || !present.has(change.kind))
+    failed.every(({ change, isForbidden }) => isForbidden === true || !existingKinds.has(change.kind))
   );
 }
 

@@ -38,17 +38,17 @@ export async function promptForNodes(
   model: FleetModel,
   clusterId: string,
   placeHolder: string,
-  present: Nodes = [],
+  current: Nodes = [],
 ): Promise<Nodes | undefined> {
   const known = [...model.index(clusterId).ids.node]
     .flatMap((id) => model.node(id)?.name ?? [])
     .sort(compareNatural);
   const chosen = await chooseSome(
-    known.map((name) => ({ label: name, picked: present.some((one) => one.name === name) })),
+    known.map((name) => ({ label: name, picked: current.some((one) => one.name === name) })),
     { placeHolder },
   );
   if (chosen === undefined || chosen.length === 0) return undefined;
-  const nodes = chosen.map(({ label }) => present.find(({ name }) => name === label) ?? { name: label });
+  const nodes = chosen.map(({ label }) => current.find(({ name }) => name === label) ?? { name: label });
   if (nodes.length === 1) return nodes;
   const text = await promptForText({
     title: haCommandMessages.prioritiesTitle(),
@@ -68,7 +68,7 @@ export async function promptForResources(
   model: FleetModel,
   clusterId: string,
   atLeast: number,
-  present: readonly string[],
+  current: readonly string[],
 ): Promise<string[] | undefined> {
   const resources = [...model.index(clusterId).ids.ha]
     .flatMap((id) => model.resource(id) ?? [])
@@ -79,7 +79,7 @@ export async function promptForResources(
       label: resourceLabel(resource),
       description: plainText(describeResource(resource), 100),
       sid: resource.sid,
-      picked: present.includes(resource.sid),
+      picked: current.includes(resource.sid),
     })),
     { placeHolder: haCommandMessages.selectGuests() },
   );

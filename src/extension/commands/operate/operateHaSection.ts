@@ -87,10 +87,10 @@ export async function operateHaRule(
     await sendSection(views, clusterId, verb, section);
     return;
   }
-  const present = draftOfRule(rule);
-  if (present === null)
+  const current = draftOfRule(rule);
+  if (current === null)
     throw new OperatorError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
-  const draft = await changedRule(views, clusterId, present);
+  const draft = await changedRule(views, clusterId, current);
   if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
 }
 
@@ -115,9 +115,9 @@ async function newRule(
 async function changedRule(
   { services: { model } }: WriteViews,
   clusterId: string,
-  present: RuleDraft,
+  current: RuleDraft,
 ): Promise<RuleDraft | undefined> {
-  const { kind, resources, nodes, isDisabled, comment } = present;
+  const { kind, resources, nodes, isDisabled, comment } = current;
   const isAboutNodes = kind === 'prefer' || kind === 'only';
   const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
   const part = await pickOne(
@@ -138,19 +138,19 @@ async function changedRule(
   switch (part) {
     case 'resources': {
       const chosen = await promptForResources(model, clusterId, isAboutNodes ? 1 : 2, resources);
-      return chosen === undefined ? undefined : { ...present, resources: chosen };
+      return chosen === undefined ? undefined : { ...current, resources: chosen };
     }
     case 'nodes': {
       const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectNodes(), nodes);
-      return chosen === undefined ? undefined : { ...present, nodes: chosen };
+      return chosen === undefined ? undefined : { ...current, nodes: chosen };
     }
     case 'kind':
-      return { ...present, kind: other };
+      return { ...current, kind: other };
     case 'isDisabled':
-      return { ...present, isDisabled: !isDisabled };
+      return { ...current, isDisabled: !isDisabled };
     case 'comment': {
       const typed = await promptForComment(comment);
-      return typed === undefined ? undefined : { ...present, comment: typed };
+      return typed === undefined ? undefined : { ...current, comment: typed };
     }
     default:
       return undefined;
@@ -193,10 +193,10 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
     await sendSection(views, clusterId, verb, section);
     return;
   }
-  const present = draftOfGroup(group);
-  if (present === null)
+  const current = draftOfGroup(group);
+  if (current === null)
     throw new OperatorError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
-  const draft = await changedGroup(views, clusterId, present);
+  const draft = await changedGroup(views, clusterId, current);
   if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
 }
 
@@ -215,9 +215,9 @@ async function mayChange(
 async function changedGroup(
   { services: { model } }: WriteViews,
   clusterId: string,
-  present: GroupDraft,
+  current: GroupDraft,
 ): Promise<GroupDraft | undefined> {
-  const { nodes, isRestricted, hasFailback, comment } = present;
+  const { nodes, isRestricted, hasFailback, comment } = current;
   const part = await pickOne(
     {
       nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) },
@@ -233,15 +233,15 @@ async function changedGroup(
   switch (part) {
     case 'nodes': {
       const chosen = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
-      return chosen === undefined ? undefined : { ...present, nodes: chosen };
+      return chosen === undefined ? undefined : { ...current, nodes: chosen };
     }
     case 'isRestricted':
-      return { ...present, isRestricted: !isRestricted };
+      return { ...current, isRestricted: !isRestricted };
     case 'hasFailback':
-      return { ...present, hasFailback: !hasFailback };
+      return { ...current, hasFailback: !hasFailback };
     case 'comment': {
       const typed = await promptForComment(comment);
-      return typed === undefined ? undefined : { ...present, comment: typed };
+      return typed === undefined ? undefined : { ...current, comment: typed };
     }
     case undefined:
       return undefined;
