@@ -23,12 +23,12 @@ export type ClusterList = Extract<
  * rules on PVE 8). `movedToRules` means that HA groups were migrated (500 on PVE 9). Neither is a failure, and both
  * differ from an empty list.
  */
-export type Reading<List extends PveListName = PveListName> =
+export type ListResult<List extends PveListName = PveListName> =
   | PveList<List>
   | { readonly state: 'notOffered' | 'movedToRules' }
-  | FailedReading;
+  | FailedListResult;
 
-export interface FailedReading {
+export interface FailedListResult {
   readonly state: 'failed';
   readonly error: FleetError;
 }
@@ -55,7 +55,7 @@ export interface ClusterReader {
    * Reads a list. Never rejects. Concurrent callers share one request, and a recent response may be reused.
    * @param bypassCache always send a request to Proxmox.
    */
-  read<List extends ClusterList>(list: List, isAnew?: boolean): Promise<Reading<List>>;
+  read<List extends ClusterList>(list: List, isAnew?: boolean): Promise<ListResult<List>>;
   /** Returns timing statistics for a list. */
   timing(list: ClusterList): ListTiming;
 }
@@ -100,7 +100,7 @@ export interface FleetCollector extends Disposable {
    */
   ensureTies(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
-  noteTasks(clusterKey: string, reading: Reading): void;
+  noteTasks(clusterKey: string, result: ListResult): void;
   /** Stores alarm acknowledgements in a cluster's record. */
   setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void;
   /**

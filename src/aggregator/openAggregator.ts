@@ -129,9 +129,9 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
       return readers.map((reader) => ({
         key: reader.key,
         readTasks: async () => {
-          const reading = await reader.read('tasks');
-          collector.noteTasks(reader.key, reading);
-          return reading;
+          const result = await reader.read('tasks');
+          collector.noteTasks(reader.key, result);
+          return result;
         },
       }));
     },

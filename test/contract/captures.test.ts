@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import type { Reading } from '../../src/aggregator/collector.ts';
+import type { ListResult } from '../../src/aggregator/collector.ts';
 import { noTraitsKnown } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundAnswers } from '../../src/aggregator/model/clusterParts.ts';
@@ -21,7 +21,7 @@ interface Frame {
   readonly changed: Readonly<Record<string, unknown>>;
 }
 
-function toReading(list: PveListName, answer: unknown): Reading {
+function toReading(list: PveListName, answer: unknown): ListResult {
   if (Array.isArray(answer)) return readingOf(list, answer);
   const text = typeof answer === 'object' && answer !== null && 'error' in answer ? String(answer.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
@@ -55,7 +55,7 @@ function replay(file: URL): void {
   const frames = JSON.parse(readFileSync(file, 'utf8')) as Frame[];
   let parts = emptyParts;
   let records = emptyRecords();
-  const answers: Record<string, Reading> = {};
+  const answers: Record<string, ListResult> = {};
   for (const [index, frame] of frames.entries()) {
     for (const [path, section] of Object.entries(sections))
       if (path in frame.changed) answers[section] = toReading(section, frame.changed[path]);

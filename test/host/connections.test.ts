@@ -54,7 +54,7 @@ describe('connections in a real extension host', () => {
     );
 
   const lastReadMs = (): number => cluster('cluster:conn.lab')?.freshness.lastSuccessMs ?? 0;
-  const waitForReading = (afterMs: number): Promise<true> =>
+  const waitForPoll = (afterMs: number): Promise<true> =>
     eventually(
       'a successful poll',
       () =>
@@ -151,7 +151,7 @@ describe('connections in a real extension host', () => {
       );
     // No token is stored, so the command prompts for its ID. A full token is accepted there.
     await update(token);
-    await waitForReading(lastRead);
+    await waitForPoll(lastRead);
     // The ID is now known, so the command prompts only for the secret.
     await update('00000000-0000-0000-0000-000000000000');
     assert.deepEqual(await parts.services.secrets.read('conn'), {
@@ -162,7 +162,7 @@ describe('connections in a real extension host', () => {
       },
     });
     await update(token.slice(token.indexOf('=') + 1));
-    await waitForReading(lastReadMs());
+    await waitForPoll(lastReadMs());
   });
 
   it('stop retrying a rejected token and keep their last data', async () => {
@@ -181,7 +181,7 @@ describe('connections in a real extension host', () => {
     await waitForUnhealthyStatus();
     assert.equal(rowCount(), rows, 'the last data is kept');
     await parts.services.secrets.store('conn', { kind: 'proxmox', tokens: simulated.tokens });
-    await waitForReading(lastRead);
+    await waitForPoll(lastRead);
   });
 
   it('reconnect after their aggregator is killed, without losing any rows', async () => {
@@ -200,7 +200,7 @@ describe('connections in a real extension host', () => {
         },
         () => stateOf('conn'),
       );
-      await waitForReading(lastReadMs());
+      await waitForPoll(lastReadMs());
     } finally {
       subscription.dispose();
     }

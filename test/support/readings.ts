@@ -1,8 +1,8 @@
-import type { Reading } from '../../src/aggregator/collector.ts';
+import type { ListResult } from '../../src/aggregator/collector.ts';
 import { type PveListName, readPveList } from '../../src/pve/clusterLists.ts';
 
 /** The reading of a list whose `data` Proxmox sent. */
-export function readingOf<Name extends PveListName>(name: Name, data: unknown): Reading<Name> {
+export function readingOf<Name extends PveListName>(name: Name, data: unknown): ListResult<Name> {
   const list = readPveList(name, data);
   if (list === null) throw new Error(`${name} is no list`);
   return list;

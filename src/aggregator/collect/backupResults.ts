@@ -31,7 +31,7 @@ export class BackupResults {
   readonly #brokenOff = new Map<string, BackupLog | null>();
   /** The UPIDs in the last task list. `null` before the first list. */
   #listed: ReadonlySet<string> | null = null;
-  #reading: Promise<void> = Promise.resolve();
+  #logReads: Promise<void> = Promise.resolve();
 
   constructor(options: BackupResultsOptions) {
     this.#options = options;
@@ -53,8 +53,8 @@ export class BackupResults {
     for (const backup of ended.sort((a, b) => a.endMs - b.endMs))
       if (this.#listed?.has(backup.upid) !== true) this.#note(backup);
     this.#listed = new Set(ended.map(({ upid }) => upid));
-    this.#reading = this.#reading.then(() => this.#readLogs());
-    return this.#reading;
+    this.#logReads = this.#logReads.then(() => this.#readLogs());
+    return this.#logReads;
   }
 
   #note(backup: EndedBackup): void {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
-import type { ClusterList, ClusterReader, EndpointAddress, ListTiming, Reading } from '../collector.ts';
+import type { ClusterList, ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
 import { counterparts, otherModelBesideMs, VerifiedReader } from './verifiedReader.ts';
 
@@ -40,7 +40,7 @@ interface CacheEntry {
 }
 
 interface Answer {
-  readonly reading: Exclude<Reading, { state: 'failed' }>;
+  readonly result: Exclude<ListResult, { state: 'failed' }>;
   /** On the monotonic clock. */
   readonly sentAtMs: number;
   readonly source: string;
@@ -87,11 +87,11 @@ export class CachedReader implements ClusterReader, Disposable {
     return wasRequested || other === undefined ? timing : this.#reader.timing(other);
   }
 
-  async read<List extends ClusterList>(list: List, isAnew = false): Promise<Reading<List>> {
+  async read<List extends ClusterList>(list: List, isAnew = false): Promise<ListResult<List>> {
     const entry = this.#touch(list);
     const { answer } = entry;
     // The cast is safe because entries are keyed by list name.
-    if (!isAnew && answer !== null && this.#isGood(entry, answer)) return answer.reading as Reading<List>;
+    if (!isAnew && answer !== null && this.#isGood(entry, answer)) return answer.result as ListResult<List>;
     // A request that was sent before the last write may not reflect it.
     if (this.#isOfBefore(list)) await this.#reader.read(list);
     return this.#verified.read(list);
@@ -110,12 +110,12 @@ export class CachedReader implements ClusterReader, Disposable {
     return entry;
   }
 
-  #note({ list, reading, sentAtMs }: ListAnswer): void {
+  #note({ list, result, sentAtMs }: ListAnswer): void {
     const entry = this.#entries.get(list);
     if (entry === undefined) return;
-    const isWhole = reading.state !== 'read' || reading.malformed === undefined;
-    if (reading.state === 'failed') this.#entries.delete(list);
-    else entry.answer = isWhole ? { reading, sentAtMs, source: this.#reader.endpoints.source } : null;
+    const isWhole = result.state !== 'read' || result.malformed === undefined;
+    if (result.state === 'failed') this.#entries.delete(list);
+    else entry.answer = isWhole ? { result, sentAtMs, source: this.#reader.endpoints.source } : null;
   }
 
   #isGood({ list }: CacheEntry, answer: Answer): boolean {
@@ -135,13 +135,13 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   /** A cluster cannot have switched HA models while the list of its current model can still be read. */
-  #isStillAbsent(list: ClusterList, { reading, sentAtMs }: Answer): boolean {
+  #isStillAbsent(list: ClusterList, { result, sentAtMs }: Answer): boolean {
     const other = counterparts[list];
     const beside = other === undefined ? null : (this.#entries.get(other)?.answer ?? null);
     return (
-      reading.state !== 'read' &&
+      result.state !== 'read' &&
       this.#clock.monotonicMs() - sentAtMs < otherModelBesideMs &&
-      beside?.reading.state === 'read' &&
+      beside?.result.state === 'read' &&
       this.#isFresh(beside)
     );
   }

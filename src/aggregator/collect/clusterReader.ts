@@ -12,7 +12,7 @@ import {
 } from '../../pve/clusterLists.ts';
 import { nameInStatus } from '../../pve/clusterStatus.ts';
 import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
-import type { ClusterReader, EndpointAddress, ListTiming, Reading } from '../collector.ts';
+import type { ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimes } from './listTimes.ts';
@@ -51,7 +51,7 @@ export interface PveClusterReaderOptions {
 export type ListAnswer = {
   readonly [List in PveListName]: {
     readonly list: List;
-    readonly reading: Reading<List>;
+    readonly result: ListResult<List>;
     /** When the request was sent, on the monotonic clock. */
     readonly sentAtMs: number;
   };
@@ -64,7 +64,7 @@ export class PveClusterReader implements ClusterReader {
   readonly users: readonly string[];
   readonly endpoints: EndpointSet;
   readonly #clock: Clock;
-  readonly #flights: SingleFlight<Reading>;
+  readonly #flights: SingleFlight<ListResult>;
   readonly #loneNode = new StandaloneNodeGuard();
   #name: string | null = null;
   /** The number of responses so far, including errors. */
@@ -108,28 +108,28 @@ export class PveClusterReader implements ClusterReader {
     return this.#name ?? this.key;
   }
 
-  read<List extends PveListName>(list: List): Promise<Reading<List>> {
+  read<List extends PveListName>(list: List): Promise<ListResult<List>> {
     // The cast is safe because requests are keyed by list name.
-    return this.#flights.run(list, () => this.#timed(list)) as Promise<Reading<List>>;
+    return this.#flights.run(list, () => this.#timed(list)) as Promise<ListResult<List>>;
   }
 
-  async #timed<List extends PveListName>(list: List): Promise<Reading<List>> {
+  async #timed<List extends PveListName>(list: List): Promise<ListResult<List>> {
     const repliesBefore = this.#replies;
     const { source } = this.endpoints;
     const sentAtMs = this.#clock.monotonicMs();
     this.#times.start(list);
-    const reading = await this.#load(list);
+    const result = await this.#load(list);
     this.#times.end(list, {
-      error: reading.state === 'failed' ? reading.error : null,
+      error: result.state === 'failed' ? result.error : null,
       // The first responses include connection setup, and a failover includes the wait for the failed address.
       isUsual: repliesBefore > 0 && this.endpoints.source === source,
       othersAnswered: this.#replies > repliesBefore,
     });
-    this.#answers.fire({ list, reading, sentAtMs } as ListAnswer);
-    return reading;
+    this.#answers.fire({ list, result, sentAtMs } as ListAnswer);
+    return result;
   }
 
-  async #load<List extends PveListName>(list: List): Promise<Reading<List>> {
+  async #load<List extends PveListName>(list: List): Promise<ListResult<List>> {
     const repliesBefore = this.#replies;
     try {
       const answer = await this.#request(list);
@@ -169,7 +169,7 @@ export class PveClusterReader implements ClusterReader {
    * @param othersGotReplies whether another list got a response in the meantime, in which case only this list is
    * failing.
    */
-  #failed(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<Reading, { state: 'read' }> {
+  #failed(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<ListResult, { state: 'read' }> {
     if (error instanceof HttpFailure) {
       const other =
         list === 'haGroups' && saysMigratedToRules(error)

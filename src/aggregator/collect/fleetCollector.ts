@@ -293,11 +293,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       await member.collector.ensureTies(vmids, waitMs);
       publish(member);
     },
-    noteTasks(clusterKey, reading) {
+    noteTasks(clusterKey, result) {
       const member = memberOf(clusterKey);
-      if (member === undefined || reading.state !== 'read') return;
-      member.collector.localResources.invalidate(member.tasks.take(reading.rows));
-      member.collector.metadata.noteTasks(toSeenTasks(reading.rows), clock.now());
+      if (member === undefined || result.state !== 'read') return;
+      member.collector.localResources.invalidate(member.tasks.take(result.rows));
+      member.collector.metadata.noteTasks(toSeenTasks(result.rows), clock.now());
     },
     setAcknowledgements(clusterKey, list) {
       const member = memberOf(clusterKey);

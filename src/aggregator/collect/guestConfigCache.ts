@@ -4,7 +4,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { collectMessages } from './collectMessages.ts';
 import { GuestReadThrottle } from './guestPace.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import { createReadingTurns, GuestReader, type ReadingTurns } from './guestReader.ts';
+import { createSharedReadSchedule, GuestReader, type SharedReadSchedule } from './guestReader.ts';
 
 export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
@@ -42,7 +42,7 @@ export class GuestConfigCache implements Disposable {
   readonly clock: Clock;
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
-  readonly #schedule: ReadingTurns;
+  readonly #schedule: SharedReadSchedule;
   readonly #backgroundViews: Pick<GuestReader<unknown>, 'setOn' | 'dispose'>[] = [];
 
   constructor({ get, clock, random, throttle = new GuestReadThrottle(), isBusy }: GuestConfigCacheOptions) {
@@ -50,7 +50,7 @@ export class GuestConfigCache implements Disposable {
     this.clock = clock;
     this.#random = random;
     this.#throttle = throttle;
-    this.#schedule = createReadingTurns(isBusy);
+    this.#schedule = createSharedReadSchedule(isBusy);
   }
 
   /** Adds a view that is refreshed while the cache is enabled, and disposed of with the cache. */
@@ -62,7 +62,7 @@ export class GuestConfigCache implements Disposable {
 
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
   onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestReader<T> {
-    return this.#createView(definition, throttle, createReadingTurns());
+    return this.#createView(definition, throttle, createSharedReadSchedule());
   }
 
   /** Starts or stops refreshing the background views. */
@@ -74,7 +74,7 @@ export class GuestConfigCache implements Disposable {
     for (const view of this.#backgroundViews) view.dispose();
   }
 
-  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: ReadingTurns): GuestReader<T> {
+  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: SharedReadSchedule): GuestReader<T> {
     const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
     const view = new GuestReader<T>({
       clock: this.clock,

@@ -10,7 +10,7 @@ const easyLoad = 0.15;
 
 /** Divides the rate of guest configuration reads among clusters. */
 export class GuestReadThrottle {
-  readonly #reading = new Set<object>();
+  readonly #activeReaders = new Set<object>();
   readonly #load: () => number;
   readonly #clusterIntervalMs: number;
 
@@ -26,12 +26,12 @@ export class GuestReadThrottle {
   /** The current minimum interval between two reads for each active cluster. */
   get intervalMs(): number {
     const slowdown = Math.max(1, this.#load() / easyLoad);
-    return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#reading.size * slowdown);
+    return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#activeReaders.size * slowdown);
   }
 
   /** Records whether a cluster currently has guests to read. */
-  note(cluster: object, isReading: boolean): void {
-    if (isReading) this.#reading.add(cluster);
-    else this.#reading.delete(cluster);
+  note(cluster: object, isActive: boolean): void {
+    if (isActive) this.#activeReaders.add(cluster);
+    else this.#activeReaders.delete(cluster);
   }
 }

@@ -9,7 +9,7 @@ import { withLimit } from './withLimit.ts';
 /** One view of the guest configuration cache: a cached value per guest, refreshed at a limited rate. */
 
 /** The last value read for a guest. */
-export interface GuestReading<T> {
+export interface CachedGuestValue<T> {
   readonly value: T;
   readonly readAtMs: number;
 }
@@ -24,21 +24,21 @@ export interface GuestReaderOptions<T> {
   /** The approximate time after which a guest is read again. */
   readonly rereadMs: number | ((value: T) => number);
   /** Shared by the background views of one cluster. */
-  readonly turns?: ReadingTurns;
+  readonly turns?: SharedReadSchedule;
 }
 
 /**
  * Lets the views of a cluster alternate their background reads, so that they share one connection and keep it from
  * idling out. `lastStartMs` is on the monotonic clock.
  */
-export interface ReadingTurns {
+export interface SharedReadSchedule {
   lastStartMs: number;
   /** Whether a polling request is using the connection. */
   readonly isBusy: () => boolean;
 }
 
 /** Creates the schedule that the views of one cluster share. */
-export function createReadingTurns(isBusy: () => boolean = () => false): ReadingTurns {
+export function createSharedReadSchedule(isBusy: () => boolean = () => false): SharedReadSchedule {
   return { lastStartMs: Number.NEGATIVE_INFINITY, isBusy };
 }
 
@@ -70,8 +70,8 @@ const gatherMs = 300;
 export class GuestReader<T> implements Disposable {
   readonly #options: GuestReaderOptions<T>;
   readonly #queue: GuestQueue;
-  readonly #turns: ReadingTurns;
-  readonly #readings = new Map<number, GuestReading<T>>();
+  readonly #turns: SharedReadSchedule;
+  readonly #entries = new Map<number, CachedGuestValue<T>>();
   readonly #idleWaits = new Set<() => void>();
   readonly #catchingUp = new Set<() => void>();
   #on = false;
@@ -86,12 +86,12 @@ export class GuestReader<T> implements Disposable {
   constructor(options: GuestReaderOptions<T>) {
     this.#options = options;
     this.#queue = new GuestQueue(options.clock, options.random);
-    this.#turns = options.turns ?? createReadingTurns();
+    this.#turns = options.turns ?? createSharedReadSchedule();
   }
 
   /** The cached values by VMID. */
-  get readings(): ReadonlyMap<number, GuestReading<T>> {
-    return this.#readings;
+  get entries(): ReadonlyMap<number, CachedGuestValue<T>> {
+    return this.#entries;
   }
 
   /** Starts or stops refreshing due guests. */
@@ -103,7 +103,7 @@ export class GuestReader<T> implements Disposable {
   /** Replaces the list of guests that this view covers. */
   note(guests: readonly PlacedGuest[], places: GuestPlaces): void {
     const removed = this.#queue.setGuests(guests, places);
-    for (const vmid of removed) this.#readings.delete(vmid);
+    for (const vmid of removed) this.#entries.delete(vmid);
     this.#pump();
   }
 
@@ -209,7 +209,7 @@ export class GuestReader<T> implements Disposable {
       const value = await read(path, guest);
       // Do not restore a guest that was removed during the request.
       if (this.#queue.noteRead(task, typeof rereadMs === 'number' ? rereadMs : rereadMs(value))) {
-        this.#readings.set(guest.vmid, { value, readAtMs: clock.now() });
+        this.#entries.set(guest.vmid, { value, readAtMs: clock.now() });
         this.tellSoon();
       }
     } catch (error) {

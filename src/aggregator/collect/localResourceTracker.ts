@@ -42,7 +42,7 @@ export class LocalResourceTracker implements Disposable {
 
   get known(): KnownTies {
     return {
-      readings: this.#configs.readings,
+      entries: this.#configs.entries,
       replicas: this.#replicas.replicas,
       failed: this.#replicas.failed,
     };

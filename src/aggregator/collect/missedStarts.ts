@@ -50,7 +50,7 @@ export class MissedStarts {
 
   /** The VMIDs of the missed guests, in ascending order. */
   get list(): readonly number[] {
-    return [...this.#view.readings]
+    return [...this.#view.entries]
       .flatMap(([vmid, { value }]) => (value ? [vmid] : []))
       .sort((a, b) => a - b);
   }

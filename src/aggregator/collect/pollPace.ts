@@ -9,7 +9,7 @@ export interface AdaptivePollIntervalOptions {
 }
 
 /** The share of time that polling may use. The rest is reserved for requests. */
-const readingShare = 0.6;
+const maxPollingShare = 0.6;
 
 /** Each cluster is polled at least this often, regardless of load. */
 const longestMs = 60_000;
@@ -52,7 +52,7 @@ export class AdaptivePollInterval {
     const workMs = this.#load * this.#intervalMs;
     this.#sampledAtMs += elapsedMs;
     this.#busyMs = nowBusyMs;
-    const neededMs = Math.ceil(workMs / readingShare / 1_000) * 1_000;
+    const neededMs = Math.ceil(workMs / maxPollingShare / 1_000) * 1_000;
     // Grow by at most half, so that a brief spike does not slow everything down.
     const nextMs = neededMs > this.#intervalMs ? Math.min(neededMs, 1.5 * this.#intervalMs) : neededMs;
     this.#intervalMs = Math.min(Math.max(intervalMs, nextMs), Math.max(intervalMs, longestMs));

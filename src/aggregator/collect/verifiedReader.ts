@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterList, Reading } from '../collector.ts';
+import type { ClusterList, ListResult } from '../collector.ts';
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
 import { withLimit } from './withLimit.ts';
@@ -25,10 +25,10 @@ const statusEveryMs = 5 * 60_000;
 const otherModelForMs = 10_000;
 export const otherModelBesideMs = 5 * 60_000;
 
-type AbsentList = Extract<Reading, { state: 'notOffered' | 'movedToRules' }>;
+type AbsentList = Extract<ListResult, { state: 'notOffered' | 'movedToRules' }>;
 
 interface Absence {
-  readonly reading: AbsentList;
+  readonly result: AbsentList;
   readonly source: string;
   readonly atMs: number;
 }
@@ -65,15 +65,15 @@ export class VerifiedReader {
   }
 
   /** Never rejects. */
-  async read<List extends ClusterList>(list: List): Promise<Reading<List>> {
+  async read<List extends ClusterList>(list: List): Promise<ListResult<List>> {
     const known = this.#absent.get(list);
-    if (known !== undefined && (await this.#isStillAbsent(list, known))) return known.reading;
-    const reading = await this.#readVerified(list);
+    if (known !== undefined && (await this.#isStillAbsent(list, known))) return known.result;
+    const result = await this.#readVerified(list);
     const { source } = this.#reader.endpoints;
-    if (reading.state === 'movedToRules' || reading.state === 'notOffered')
-      this.#absent.set(list, { reading, source, atMs: this.#clock.monotonicMs() });
+    if (result.state === 'movedToRules' || result.state === 'notOffered')
+      this.#absent.set(list, { result, source, atMs: this.#clock.monotonicMs() });
     else this.#absent.delete(list);
-    return reading;
+    return result;
   }
 
   async #isStillAbsent(list: ClusterList, { atMs, source }: Absence): Promise<boolean> {
@@ -91,15 +91,15 @@ export class VerifiedReader {
     return this.#reader.timing(list).underWayMs !== null;
   }
 
-  async #readVerified<List extends ClusterList>(list: List): Promise<Reading<List>> {
+  async #readVerified<List extends ClusterList>(list: List): Promise<ListResult<List>> {
     const { endpoints } = this.#reader;
     const { source } = endpoints;
     const verified = this.#verify();
-    const reading = await this.#reader.read(list);
+    const result = await this.#reader.read(list);
     // Do not wait for a status that is known to be slow or failing.
     if (this.#reader.timing('status').slowFailure === null)
       await withLimit(verified, this.#clock, verifyTimeoutMs);
-    return endpoints.source === source ? reading : this.#reader.read(list);
+    return endpoints.source === source ? result : this.#reader.read(list);
   }
 
   /** Verifies the cluster once for all lists of a request. Never rejects. */
@@ -124,7 +124,7 @@ export class VerifiedReader {
     return this.#haView(await this.#reader.read('haStatus'));
   }
 
-  #haView(haStatus: Reading<'haStatus'>): QuorumReport | null {
+  #haView(haStatus: ListResult<'haStatus'>): QuorumReport | null {
     const view = reportedQuorum({ haStatus });
     const isConclusive = view.quorate !== null && view.node !== null;
     return isConclusive && this.#reader.endpoints.hasMember(view.node) ? view : null;
@@ -139,15 +139,15 @@ export class VerifiedReader {
   }
 
   /** Every read of a quorum list counts as a verification, regardless of the caller. */
-  #note({ list, reading }: ListAnswer): void {
-    if (reading.state !== 'read') return;
+  #note({ list, result }: ListAnswer): void {
+    if (result.state !== 'read') return;
     const nowMs = this.#clock.monotonicMs();
     if (list === 'status') {
-      const isGood = reportedQuorum({ status: reading }).quorate !== false;
+      const isGood = reportedQuorum({ status: result }).quorate !== false;
       this.#goodAtMs = isGood ? nowMs : Number.NEGATIVE_INFINITY;
       if (isGood) this.#statusAtMs = nowMs;
     } else if (list === 'haStatus' && this.#canUseHaStatus()) {
-      const view = this.#haView(reading);
+      const view = this.#haView(result);
       if (view !== null) this.#goodAtMs = view.quorate === true ? nowMs : Number.NEGATIVE_INFINITY;
     }
   }

@@ -283,9 +283,9 @@ export class ConsoleService {
   }
 }
 
-async function readable<T>(cluster: IntentCluster, reading: Promise<T>): Promise<T> {
+async function readable<T>(cluster: IntentCluster, read: Promise<T>): Promise<T> {
   try {
-    return await reading;
+    return await read;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     throw new IntentRefusal(

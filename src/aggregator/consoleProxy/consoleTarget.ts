@@ -85,9 +85,9 @@ async function findGuest(
 }
 
 /** Awaits a request to the guest's node, and attributes its errors to that node rather than the cluster. */
-async function ofNode<T>(node: string, who: string, reading: Promise<T>): Promise<T> {
+async function ofNode<T>(node: string, who: string, read: Promise<T>): Promise<T> {
   try {
-    return await reading;
+    return await read;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     if (/does not exist/i.test(error.message))

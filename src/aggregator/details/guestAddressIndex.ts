@@ -18,7 +18,7 @@ interface IndexEntry {
 }
 
 /** How long the index keeps updating after the last search, and how long it is retained afterward. */
-const readingMs = 60_000;
+const activeForMs = 60_000;
 const rememberedMs = 60 * 60_000;
 
 const rereadMs = 30 * 60_000;
@@ -49,7 +49,7 @@ export class GuestAddressIndex implements Disposable {
 
   /** The guests indexed so far, by VMID. */
   get entries(): ReadonlyMap<number, { readonly value: IndexEntry }> {
-    return this.#view.readings;
+    return this.#view.entries;
   }
 
   /** Keeps the index updating, starting with guests that are new or have started or stopped. */
@@ -61,7 +61,7 @@ export class GuestAddressIndex implements Disposable {
     this.#rest = clock.setTimeout(() => {
       this.#view.setOn(false);
       this.#rest = clock.setTimeout(() => this.#ended(), rememberedMs);
-    }, readingMs);
+    }, activeForMs);
   }
 
   /** Resolves when every guest was attempted or the timeout expires. */

@@ -4,7 +4,7 @@ import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
 import { ClusterTasks, type ClusterTasksOptions } from './clusterTasks.ts';
 import { compareCluster, type LastReported } from './compare.ts';
-import { compareReading } from './compareReading.ts';
+import { pollingEvents } from './compareReading.ts';
 import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
 import { sightOf } from './sight.ts';
 
@@ -127,7 +127,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#isDirty = false;
     this.#sightKey = sightKey;
     const moves = [
-      ...compareReading(lastStates.get('reading'), cluster, this.#lastGoodMs),
+      ...pollingEvents(lastStates.get('reading'), cluster, this.#lastGoodMs),
       ...compareCluster(lastStates, {
         cluster,
         lostNodes,
@@ -187,8 +187,8 @@ export class ClusterEventRecorder implements Disposable {
       }
       if (isGood && (hasMoved || Math.abs(nowMs - this.#lastSeenMs) >= seeEveryMs)) {
         this.#lastSeenMs = nowMs;
-        const reading = await store.see(key, this.#lastGoodMs ?? nowMs);
-        if (reading !== null) this.#adopt([reading]);
+        const pollState = await store.see(key, this.#lastGoodMs ?? nowMs);
+        if (pollState !== null) this.#adopt([pollState]);
       }
     } catch (error) {
       this.#noteFailure(error);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { listedWithinMs } from '../../contract/model/unaskedStop.ts';
-import type { Reading } from '../collector.ts';
+import type { ListResult } from '../collector.ts';
 import type { HistoryStore } from './historyStore.ts';
 import { toSeenTasks } from './taskEvents.ts';
 
@@ -9,7 +9,7 @@ export interface ClusterTasksOptions {
   /** The cluster's key. */
   readonly key: string;
   readonly store: Pick<HistoryStore, 'saveTasks'>;
-  readonly readTasks: () => Promise<Reading>;
+  readonly readTasks: () => Promise<ListResult>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -54,10 +54,10 @@ export class ClusterTasks {
 
   async #read(): Promise<void> {
     const { store, key, readTasks } = this.#options;
-    const reading = await readTasks();
+    const result = await readTasks();
     // Without the privilege to see tasks, the timeline simply has none.
-    if (reading.state !== 'read') return;
-    const tasks = toSeenTasks(reading.rows);
+    if (result.state !== 'read') return;
+    const tasks = toSeenTasks(result.rows);
     const fresh = tasks.filter(({ upid }) => !this.#ended.has(upid));
     if (fresh.length > 0) await store.saveTasks(key, fresh);
     this.#ended = new Set(tasks.filter(({ endMs }) => endMs !== null).map(({ upid }) => upid));

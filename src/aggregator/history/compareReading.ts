@@ -9,7 +9,7 @@ const shortestPauseMs = 60_000;
 /** How many rounds must fail before the connection counts as lost. */
 const failuresForLost = 2;
 
-const readingMove = {
+const pollingChange = {
   lane: 'reading',
   kind: 'reading',
   node: null,
@@ -24,7 +24,7 @@ const readingMove = {
  *
  * @param lastGoodMs the last successful poll by any aggregator before this round.
  */
-export function compareReading(
+export function pollingEvents(
   known: LastState | undefined,
   cluster: Cluster,
   lastGoodMs: number | null,
@@ -35,7 +35,7 @@ export function compareReading(
     if (freshness.consecutiveFailures < failuresForLost || freshness.lastAttemptMs === null) return [];
     return [
       {
-        ...readingMove,
+        ...pollingChange,
         state: 'lost',
         atMs: freshness.lastAttemptMs,
         afterMs: lastGoodMs,
@@ -46,7 +46,7 @@ export function compareReading(
   }
   const readMs = freshness.lastSuccessMs;
   if (readMs === null) return [];
-  const read: StateChange = { ...readingMove, state: 'read', atMs: readMs, afterMs: lastGoodMs, detail: null };
+  const read: StateChange = { ...pollingChange, state: 'read', atMs: readMs, afterMs: lastGoodMs, detail: null };
   if (known === undefined)
     return [
       { ...read, detail: 'began' },
@@ -57,7 +57,7 @@ export function compareReading(
   if (lastGoodMs === null || readMs - lastGoodMs <= longestMs) return [];
   return [
     {
-      ...readingMove,
+      ...pollingChange,
       state: 'paused',
       atMs: lastGoodMs,
       afterMs: lastGoodMs,

@@ -4,14 +4,14 @@ import type { Logger } from '../../base/logger.ts';
 import type { HistoryConfig } from '../../contract/aggregatorConfig.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
-import type { FleetCollector, Reading } from '../collector.ts';
+import type { FleetCollector, ListResult } from '../collector.ts';
 import { ClusterEventRecorder } from './clusterEventRecorder.ts';
 import type { HistoryStore } from './historyStore.ts';
 
 export interface HistoryRecorderOptions {
   readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;
   /** The current clusters. */
-  readonly clusters: readonly { readonly key: string; readonly readTasks: () => Promise<Reading> }[];
+  readonly clusters: readonly { readonly key: string; readonly readTasks: () => Promise<ListResult> }[];
   readonly store: HistoryStore;
   readonly config: HistoryConfig;
   readonly clock: Clock;

@@ -31,8 +31,8 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #added = new Emitter<string>();
   #notedAtMs: number;
   /** The reload in progress, and the one queued after it for callers that arrived in the meantime. */
-  #reading: Promise<void> = Promise.resolve();
-  #nextReading: Promise<void> | null = null;
+  #currentRead: Promise<void> = Promise.resolve();
+  #queuedRead: Promise<void> | null = null;
   readonly #poller: Poller;
   #isFailing = false;
 
@@ -97,13 +97,13 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
    * one reload, so invalid keys do not cause one query each.
    */
   #readAgain(): Promise<void> {
-    this.#nextReading ??= this.#reading.then(() => {
-      this.#nextReading = null;
-      const reading = this.refresh();
-      this.#reading = reading.catch(() => undefined);
-      return reading;
+    this.#queuedRead ??= this.#currentRead.then(() => {
+      this.#queuedRead = null;
+      const read = this.refresh();
+      this.#currentRead = read.catch(() => undefined);
+      return read;
     });
-    return this.#nextReading;
+    return this.#queuedRead;
   }
 
   dispose(): void {

@@ -8,7 +8,7 @@ import type { PveHaGroup, PveHaResource, PveHaRule } from '../../pve/haConfig.ts
 import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { PveManagerStatus } from '../../pve/managerStatus.ts';
 import type { PveRows } from '../../pve/values.ts';
-import type { Reading } from '../collector.ts';
+import type { ListResult } from '../collector.ts';
 import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
 /** Merges the results of a polling round into the last known Proxmox lists of a cluster. */
@@ -72,7 +72,7 @@ export const emptyParts: ClusterParts = {
 /** The result for one list. The raw rows are dropped early because they take up most of the memory. */
 export type RoundAnswer<Name extends SectionName = SectionName> =
   | { readonly state: 'read'; readonly parsed: ParsedLists[Name] }
-  | Exclude<Reading<Name>, { readonly state: 'read' }>;
+  | Exclude<ListResult<Name>, { readonly state: 'read' }>;
 
 /** The results of one round. Lists that were not requested are absent. */
 export type RoundAnswers = { readonly [Name in SectionName]?: RoundAnswer<Name> };

@@ -8,7 +8,7 @@ import type { ConfiguredTies } from '../../pve/guestTies.ts';
 /** Builds the records of the storages, devices and host paths that bind guests to their nodes. */
 
 /** The local resources from a guest's last read configuration. */
-export interface TieReading {
+export interface CachedLocalResources {
   readonly value: ConfiguredTies;
   readonly readAtMs: number;
 }
@@ -16,14 +16,14 @@ export interface TieReading {
 /** The local resources and replication jobs that were read in the background. */
 export interface KnownTies {
   /** By VMID. Guests that have not been read are absent. */
-  readonly readings: ReadonlyMap<number, TieReading>;
+  readonly entries: ReadonlyMap<number, CachedLocalResources>;
   /** The replication target nodes by VMID. `null` until the jobs have been read. */
   readonly replicas: ReadonlyMap<number, readonly string[]> | null;
   /** The failing replication jobs. `null` if their states are unknown. */
   readonly failed?: readonly FailedReplication[] | null;
 }
 
-export const noTiesKnown: KnownTies = { readings: new Map(), replicas: null };
+export const noTiesKnown: KnownTies = { entries: new Map(), replicas: null };
 
 /** Returns the storages of each node. `null` if none is reported, as with a credential that lacks the privilege. */
 export function storagesByNode(
@@ -73,8 +73,8 @@ function sharedOf(rows: readonly PveStorageRow[]): Map<string, boolean | null> {
 }
 
 /** Caches each record with its inputs, so that it is rebuilt only when they change. */
-const tiesByReading = new WeakMap<
-  TieReading,
+const recordCache = new WeakMap<
+  CachedLocalResources,
   {
     readonly shared: ReadonlyMap<string, boolean | null>;
     readonly replicas: KnownTies['replicas'];
@@ -91,25 +91,25 @@ export function guestTies(
   known: KnownTies,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestTies | null {
-  const reading = known.readings.get(vmid);
-  if (reading === undefined) return null;
+  const entry = known.entries.get(vmid);
+  if (entry === undefined) return null;
   const { replicas } = known;
-  const made = tiesByReading.get(reading);
+  const made = recordCache.get(entry);
   if (made?.shared === shared && made.replicas === replicas) return made.record;
-  const record = tiesOf(vmid, reading, known, shared);
-  tiesByReading.set(reading, { shared, replicas, record });
+  const record = tiesOf(vmid, entry, known, shared);
+  recordCache.set(entry, { shared, replicas, record });
   return record;
 }
 
 function tiesOf(
   vmid: number,
-  reading: TieReading,
+  entry: CachedLocalResources,
   known: KnownTies,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestTies {
-  const { storages, hostDevices, hostPaths, isLinkedClone, hasSnapshot } = reading.value;
+  const { storages, hostDevices, hostPaths, isLinkedClone, hasSnapshot } = entry.value;
   return {
-    readAtMs: reading.readAtMs,
+    readAtMs: entry.readAtMs,
     storages: storages.map(({ name, use, markedShared }) => ({
       name,
       shared: markedShared ? true : (shared.get(name) ?? null),
@@ -129,12 +129,12 @@ export interface TieSources {
   readonly replicas: KnownTies['replicas'];
   /** The VMIDs that have been read, and their entries in the same order. */
   readonly vmids: readonly number[];
-  readonly readings: readonly TieReading[];
+  readonly entries: readonly CachedLocalResources[];
 }
 
 /** Copies the current inputs, because the cache's map is modified in place. */
-export function tieSources({ readings, replicas }: KnownTies, shared: TieSources['shared']): TieSources {
-  return { shared, replicas, vmids: [...readings.keys()], readings: [...readings.values()] };
+export function tieSources({ entries, replicas }: KnownTies, shared: TieSources['shared']): TieSources {
+  return { shared, replicas, vmids: [...entries.keys()], entries: [...entries.values()] };
 }
 
 /** Returns the guests whose local resources may have changed, or `null` if that applies to all. */
@@ -144,7 +144,7 @@ export function changedTies(before: TieSources, now: TieSources): ReadonlySet<nu
     (before.shared === now.shared || deepEqual([...before.shared], [...now.shared])) &&
     before.vmids.every((vmid, index) => vmid === now.vmids[index]);
   return isSame
-    ? new Set(now.vmids.filter((_, index) => now.readings[index] !== before.readings[index]))
+    ? new Set(now.vmids.filter((_, index) => now.entries[index] !== before.entries[index]))
     : null;
 }
 

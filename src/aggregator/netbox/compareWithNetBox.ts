@@ -120,26 +120,26 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     readClusters: new Set(only === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
   };
   const none = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
-  const readingSource = fleet.readParts(
+  const sourcePromise = fleet.readParts(
     records,
     changed === null && registered !== null && registered.length > 0,
   );
-  const readingParts = readingSource.then((source) => {
+  const desiredPromise = sourcePromise.then((source) => {
     onProgress({ step: 'netbox', done: 0, of: null });
     return wantedObjects(source, settings);
   });
   const [wanted] = await settled([
-    readingParts,
+    desiredPromise,
     only === null
       ? readMembers(client, wantedObjects({ records, ...none }, settings), actual)
-      : readingParts.then((objects) =>
+      : desiredPromise.then((objects) =>
           readGuests(client, objects, actual, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),
   ]);
   const parsesMetadata = config.parsesMetadata === true;
   await applyPluginRules(wanted, {
     client,
-    source: await readingSource,
+    source: await sourcePromise,
     settings,
     actual,
     matchOptions,

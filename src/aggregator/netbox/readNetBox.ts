@@ -37,7 +37,7 @@ type Filter = readonly (readonly [string, string | number])[];
 const maxSingleLookups = 4;
 
 /** Reads NetBox lists into a collection of objects. */
-class Reading {
+class ObjectReader {
   readonly #client: NetBoxClient;
   readonly #actual: ActualObjects;
 
@@ -148,14 +148,14 @@ export async function readRecords(
   actual: ActualObjects,
   kind: 'pluginCluster' | 'pluginNode',
 ): Promise<readonly ActualObject[]> {
-  if (!actual.wasRequested(kind)) await new Reading(client, actual).all(kind);
+  if (!actual.wasRequested(kind)) await new ObjectReader(client, actual).all(kind);
   return actual.all(kind);
 }
 
 /** Reads NetBox's clusters, which every comparison begins with. */
 export async function readClusters(client: NetBoxClient): Promise<ActualObjects> {
   const actual = new ActualObjects();
-  await new Reading(client, actual).all('cluster');
+  await new ObjectReader(client, actual).all('cluster');
   takeNestedObjects(actual);
   return actual;
 }
@@ -171,7 +171,7 @@ export async function readFilters(
   actual: ActualObjects,
   forSingleGuests: boolean,
 ): Promise<void> {
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   await Promise.all([
     isSyncTagKnown(actual) ? null : read.all('tag'),
     forSingleGuests ? read.all('customField') : null,
@@ -193,7 +193,7 @@ export async function readMembers(
   wanted: WantedObjects,
   actual: ActualObjects,
 ): Promise<void> {
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
   if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
@@ -214,7 +214,7 @@ export async function readMembers(
 /** Reads the synced VMs that description metadata has placed in clusters that are not synced from Proxmox. */
 export async function readRelocatedVms(client: NetBoxClient, actual: ActualObjects): Promise<void> {
   if (!isSyncTagKnown(actual)) return;
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   const ids = actual.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
   await Promise.all(
     queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', syncTagSlug], ...chunk])),
@@ -227,7 +227,7 @@ export function readDevices(
   actual: ActualObjects,
   ids: readonly number[],
 ): Promise<void> {
-  return new Reading(client, actual).byId('device', ids);
+  return new ObjectReader(client, actual).byId('device', ids);
 }
 
 /** Whether NetBox has the custom fields that are needed to query single guests. */
@@ -249,7 +249,7 @@ export async function readGuests(
   hasRecords: boolean,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   const matched = (kind: NotedKind): number[] =>
     matchedIds(kind, wanted, tentative(wanted, actual, options));
   const clusters = matched('cluster');
@@ -293,7 +293,7 @@ export async function readMatchCandidates(
   actual: ActualObjects,
   options: MatchOptions,
 ): Promise<void> {
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   const knownClusters = clusterIds(wanted, actual);
   takeNestedObjects(actual);
   let subjects = tentative(wanted, actual, options);
@@ -371,7 +371,7 @@ export async function readDoomed(
   plan: NetBoxPlan,
   vms: readonly number[],
 ): Promise<boolean> {
-  const read = new Reading(client, actual);
+  const read = new ObjectReader(client, actual);
   await Promise.all([read.parts({ vm: vms, device: [] }), read.any('ipAddress', 'virtual_machine_id', vms)]);
   const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
   const leaving = (kind: NetBoxKind): number[] =>

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { RawRow } from '../../pve/values.ts';
-import type { ClusterList, ClusterReader, Reading } from '../collector.ts';
+import type { ClusterList, ClusterReader, ListResult } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 
 /** Reads lists from several clusters in parallel, without letting a slow cluster delay the others. */
@@ -13,7 +13,7 @@ export interface ClusterAnswer<List extends ClusterList> {
   readonly reader: ClusterReader;
   /** The value for `cluster_name`. It is the configured key until Proxmox has reported a name. */
   readonly clusterName: string;
-  readonly readings: { readonly [Name in List]: Reading<Name> };
+  readonly results: { readonly [Name in List]: ListResult<Name> };
 }
 
 export interface QueryOptions<List extends ClusterList> {
@@ -85,7 +85,7 @@ class Question<List extends ClusterList> {
   onSettled: () => void = () => undefined;
   readonly #reader: ClusterReader;
   readonly #lists: readonly List[];
-  readonly #readings = new Map<List, Reading>();
+  readonly #results = new Map<List, ListResult>();
   /** The previous slow failure of each list. A new result replaces it if it arrives in time. */
   readonly #slowFailures = new Map<List, FleetError>();
   #awaitsRetries = false;
@@ -118,8 +118,8 @@ class Question<List extends ClusterList> {
       this.onSettled();
     });
     for (const list of lists)
-      void reader.read(list, isAnew).then((reading) => {
-        this.#readings.set(list, reading);
+      void reader.read(list, isAnew).then((result) => {
+        this.#results.set(list, result);
         this.onSettled();
       });
   }
@@ -135,12 +135,12 @@ class Question<List extends ClusterList> {
   }
 
   #isAwaited(list: List): boolean {
-    return !this.#readings.has(list) && (this.#awaitsRetries || !this.#slowFailures.has(list));
+    return !this.#results.has(list) && (this.#awaitsRetries || !this.#slowFailures.has(list));
   }
 
   /** Whether the query has settled with at least one successful list. */
   get hasRead(): boolean {
-    return this.isSettled && [...this.#readings.values()].some((reading) => reading.state !== 'failed');
+    return this.isSettled && [...this.#results.values()].some((result) => result.state !== 'failed');
   }
 
   /**
@@ -158,13 +158,13 @@ class Question<List extends ClusterList> {
   }
 
   answer(): ClusterAnswer<List> {
-    const readings = Object.fromEntries(
-      this.#lists.map((list) => [list, this.#readings.get(list) ?? this.#missing(list)]),
-    ) as ClusterAnswer<List>['readings'];
-    return { reader: this.#reader, clusterName: this.#name ?? this.#reader.key, readings };
+    const results = Object.fromEntries(
+      this.#lists.map((list) => [list, this.#results.get(list) ?? this.#missing(list)]),
+    ) as ClusterAnswer<List>['results'];
+    return { reader: this.#reader, clusterName: this.#name ?? this.#reader.key, results };
   }
 
-  #missing(list: List): Reading {
+  #missing(list: List): ListResult {
     const slow = this.#slowFailures.get(list);
     if (slow !== undefined) return { state: 'failed', error: slow };
     const waitedMs = this.#waitedMs.get(list) ?? 0;
@@ -178,13 +178,13 @@ class Question<List extends ClusterList> {
 }
 
 /** Returns the rows of a result. Empty if it failed or this Proxmox version lacks the list. */
-export function rowsOf(reading: Reading): readonly RawRow[] {
-  return reading.state === 'read' ? reading.rows : [];
+export function rowsOf(result: ListResult): readonly RawRow[] {
+  return result.state === 'read' ? result.rows : [];
 }
 
 /** Returns the number of malformed entries that were dropped from a result. */
-export function malformedOf(reading: Reading): number {
-  return reading.state === 'read' ? (reading.malformed ?? 0) : 0;
+export function malformedOf(result: ListResult): number {
+  return result.state === 'read' ? (result.malformed ?? 0) : 0;
 }
 
 /** Returns the error text for a result with dropped entries. */
@@ -193,6 +193,6 @@ export function notUnderstood(malformed: number): string {
 }
 
 /** Returns the error of a failed result, otherwise `null`. */
-export function failureOf(reading: Reading): FleetError | null {
-  return reading.state === 'failed' ? reading.error : null;
+export function failureOf(result: ListResult): FleetError | null {
+  return result.state === 'failed' ? result.error : null;
 }

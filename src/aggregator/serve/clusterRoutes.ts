@@ -25,7 +25,7 @@ const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
 export function registerClusterRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.clusterStatus, ['status'], (answers) => {
     refuseOutage(answers, 'status');
-    return answers.map(({ clusterName, reader, readings: { status } }) =>
+    return answers.map(({ clusterName, reader, results: { status } }) =>
       status.state === 'read'
         ? toClusterStatus(clusterName, status, reader)
         : toClusterStatusError(clusterName, failureOf(status) ?? noStatus, reader),
@@ -34,7 +34,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.clusterResources, ['resources'], (answers, _params, { type }) => {
     refuseOutage(answers, 'resources');
     const allowedTypes: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
-    return rowsOfEach(answers, ({ clusterName, readings }) => {
+    return rowsOfEach(answers, ({ clusterName, results: readings }) => {
       const failure = failureOf(readings.resources);
       if (failure !== null) return [{ [clusterName]: [toClusterResourceError(failure.message)] }];
       const rows = toClusterResources(rowsOf(readings.resources));
@@ -48,7 +48,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
   });
   registrar.reference(routes.nodes, ['nodes'], (answers) => {
     refuseOutage(answers, 'nodes');
-    return answers.flatMap(({ clusterName, readings }) => {
+    return answers.flatMap(({ clusterName, results: readings }) => {
       const failure = failureOf(readings.nodes);
       const nodes =
         failure === null ? toWireNodes(rowsOf(readings.nodes)) : [toWireNodeError(failure.message)];

@@ -8,7 +8,7 @@ import type {
   HaWireRule,
 } from '../../contract/wire/ha.ts';
 import type { RawRow } from '../../pve/values.ts';
-import type { ClusterList, Reading } from '../collector.ts';
+import type { ClusterList, ListResult } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { type ClusterAnswer, failureOf, malformedOf, notUnderstood, rowsOf } from './askClusters.ts';
 import {
@@ -23,7 +23,7 @@ import { outage } from './outage.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rowsOfEach } from './rowsOfEach.ts';
 
-type Answer<List extends ClusterList> = Pick<ClusterAnswer<List>, 'clusterName' | 'readings'>;
+type Answer<List extends ClusterList> = Pick<ClusterAnswer<List>, 'clusterName' | 'results'>;
 
 /** Registers the proxbox-api-compatible HA routes. Each request reads each list of a cluster once. */
 export function registerHaRoutes(registrar: RouteRegistrar): void {
@@ -59,14 +59,14 @@ export function registerHaRoutes(registrar: RouteRegistrar): void {
 }
 
 /** Returns the status rows, followed by an error row if the status failed or is incomplete. */
-function statusItems({ clusterName, readings }: Answer<'haStatus'>): HaStatusItem[] {
+function statusItems({ clusterName, results: readings }: Answer<'haStatus'>): HaStatusItem[] {
   const rows = rowsOf(readings.haStatus).map((row) => toHaStatusItem(clusterName, row));
   const why = whySilent(readings.haStatus, sections.haStatus.idKey);
   return why === null ? rows : [...rows, toHaStatusErrorItem(clusterName, why)];
 }
 
 /** If only the status failed, the rows are returned with `null` in their runtime fields. */
-function resources({ clusterName, readings }: Answer<'haStatus' | 'haResources'>): HaWireResource[] {
+function resources({ clusterName, results: readings }: Answer<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(readings.haStatus));
   return rowsOf(readings.haResources).map((row) =>
     toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
@@ -77,11 +77,11 @@ function runtimeOf(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | 
   return typeof row.sid === 'string' ? runtime.get(row.sid) : undefined;
 }
 
-function groups({ clusterName, readings }: Answer<'haGroups'>): HaWireGroup[] {
+function groups({ clusterName, results: readings }: Answer<'haGroups'>): HaWireGroup[] {
   return rowsOf(readings.haGroups).map((row) => toHaWireGroup(clusterName, row));
 }
 
-function rules({ clusterName, readings }: Answer<'haRules'>): HaWireRule[] {
+function rules({ clusterName, results: readings }: Answer<'haRules'>): HaWireRule[] {
   return rowsOf(readings.haRules).map((row) => toHaWireRule(clusterName, row));
 }
 
@@ -93,7 +93,7 @@ const sections = {
   haRules: { section: 'rules', idKey: 'rule' },
 } as const;
 
-function sectionErrors({ clusterName, readings }: Answer<keyof typeof sections>): HaSectionError[] {
+function sectionErrors({ clusterName, results: readings }: Answer<keyof typeof sections>): HaSectionError[] {
   return Object.entries(sections).flatMap(([list, { section, idKey }]) => {
     const message = whySilent(readings[list as keyof typeof sections], idKey);
     return message === null ? [] : [{ cluster_name: clusterName, section, message }];
@@ -102,17 +102,17 @@ function sectionErrors({ clusterName, readings }: Answer<keyof typeof sections>)
 
 /** A VM takes precedence over a container with the same ID, as in proxbox-api. */
 function resourceOf(answer: Answer<'haStatus' | 'haResources'>, vmid: number): HaWireResource | undefined {
-  const rows = rowsOf(answer.readings.haResources);
+  const rows = rowsOf(answer.results.haResources);
   const row =
     rows.find((candidate) => candidate.sid === `vm:${vmid}`) ??
     rows.find((candidate) => candidate.sid === `ct:${vmid}`);
   if (row === undefined) return undefined;
-  const runtime = runtimeBySid(rowsOf(answer.readings.haStatus));
+  const runtime = runtimeBySid(rowsOf(answer.results.haStatus));
   return toHaWireResource(answer.clusterName, row, runtimeOf(runtime, row));
 }
 
 function groupOf(answer: Answer<'haGroups'>, group: string): HaWireGroup | undefined {
-  const row = rowsOf(answer.readings.haGroups).find((candidate) => candidate.group === group);
+  const row = rowsOf(answer.results.haGroups).find((candidate) => candidate.group === group);
   return row === undefined ? undefined : toHaWireGroup(answer.clusterName, row);
 }
 
@@ -130,7 +130,7 @@ function findOrNull<List extends ClusterList, Row>(
     if (found !== undefined) return found;
   }
   const silent = answers.flatMap((answer) => {
-    const why = whySilent(answer.readings[list], sections[list].idKey);
+    const why = whySilent(answer.results[list], sections[list].idKey);
     return why === null ? [] : [{ from: answer, why }];
   });
   if (silent.length === 0) return null;
@@ -138,12 +138,12 @@ function findOrNull<List extends ClusterList, Row>(
 }
 
 /** Returns why a list cannot prove that an item is absent: it failed, it has malformed entries, or a row has no ID. */
-function whySilent(reading: Reading, idKey: string): string | null {
-  const failure = failureOf(reading);
+function whySilent(result: ListResult, idKey: string): string | null {
+  const failure = failureOf(result);
   if (failure !== null) return failure.message;
-  const malformed = malformedOf(reading);
+  const malformed = malformedOf(result);
   if (malformed > 0) return notUnderstood(malformed);
-  const isReadable = rowsOf(reading).every((row) => typeof row[idKey] === 'string');
+  const isReadable = rowsOf(result).every((row) => typeof row[idKey] === 'string');
   return isReadable ? null : apiErrorMessages.rowsWithoutId({ field: idKey });
 }
 

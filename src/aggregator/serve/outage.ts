@@ -24,7 +24,7 @@ export function refuseOutage<List extends ClusterList>(
   list: NoInfer<List>,
 ): void {
   const silent = answers.flatMap((from) => {
-    const failure = failureOf(from.readings[list]);
+    const failure = failureOf(from.results[list]);
     return failure === null ? [] : [{ from, why: failure.message }];
   });
   if (silent.length > 0 && silent.length === answers.length) throw outage(silent);

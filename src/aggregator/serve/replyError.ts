@@ -88,8 +88,8 @@ const restartS = 5;
  * @param isReadOnly whether the request cannot have changed anything.
  * @param isUnreachable whether the database server is not responding, which is usually temporary.
  */
-export function storeFailure(isReading: boolean, isAway: boolean): ReplyError {
-  const warning = isReading ? '' : `${apiErrorMessages.mayHaveStarted()} `;
+export function storeFailure(isReadOnly: boolean, isAway: boolean): ReplyError {
+  const warning = isReadOnly ? '' : `${apiErrorMessages.mayHaveStarted()} `;
   return isAway
     ? ReplyError.application(
         503,

@@ -132,7 +132,7 @@ export class RouteRegistrar {
     lists: readonly List[],
     answers: readonly ClusterAnswer<List>[],
   ): void {
-    for (const { reader, readings } of answers) {
+    for (const { reader, results: readings } of answers) {
       for (const list of lists) {
         const place = `${reader.key} ${list}`;
         const known = this.#failing.get(place);

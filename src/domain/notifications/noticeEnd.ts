@@ -2,7 +2,7 @@ import { type Clock, delay } from '../../base/clock.ts';
 import type { Notification } from './noticeKinds.ts';
 
 /** How long the user gets to read a notification. The alarm remains in the tree and the status bar after that. */
-const readingMs = 30_000;
+const readingTimeMs = 30_000;
 const pollMs = 1_000;
 
 /**
@@ -16,7 +16,7 @@ export async function waitForDismissal(
   isSomebodyThere: () => boolean,
 ): Promise<void> {
   let readMs = 0;
-  while (holds() && readMs < readingMs) {
+  while (holds() && readMs < readingTimeMs) {
     await delay(clock, pollMs);
     if (isSomebodyThere()) readMs += pollMs;
   }

@@ -8,7 +8,7 @@ import { notificationMessages } from './notificationMessages.ts';
 import { headlineWithCluster } from './placedNews.ts';
 
 /** How long to wait for the first data before showing the summary. */
-const firstReadingsMs = 10_000;
+const startupDelayMs = 10_000;
 const maxNames = 3;
 
 export interface StartSummaryOptions {
@@ -60,5 +60,5 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
         return model.alarms.all().some(({ id, acknowledged }) => reported.has(id) && acknowledged === null);
       },
     });
-  }, firstReadingsMs);
+  }, startupDelayMs);
 }

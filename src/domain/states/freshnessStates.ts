@@ -48,7 +48,7 @@ export function ageOf(
   nowMs: number,
 ): Exclude<DataAge, 'never'> {
   const ageMs = nowMs - readAtMs;
-  const intervalMs = readingIntervalMs(cluster, connection.state);
+  const intervalMs = pollIntervalMs(cluster, connection.state);
   if (ageMs < -liveLimitMs) return 'stale';
   if (ageMs > Math.max(lateLimitMs, 4 * intervalMs)) return 'stale';
   return ageMs > Math.max(liveLimitMs, 2 * intervalMs) ? 'late' : 'live';
@@ -60,7 +60,7 @@ export function lastReadMs(cluster: Cluster, connection: ConnectionView): number
   return lastSuccessMs === null ? null : lastSuccessMs + connection.clockOffsetMs;
 }
 
-function readingIntervalMs(cluster: Cluster, state: ConnectionState): number {
+function pollIntervalMs(cluster: Cluster, state: ConnectionState): number {
   const polling = state.kind === 'live' && state.via === 'polling' ? state.intervalMs : 0;
   return Math.max(cluster.freshness.intervalMs ?? 0, polling);
 }

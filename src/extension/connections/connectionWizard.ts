@@ -4,7 +4,7 @@ import type { Certificate, FleetError } from '../../contract/model/fleetError.ts
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { showModal, withProgressNotification } from '../messages.ts';
-import type { ConnectionSecret, SecretReading } from '../storage/connectionSecrets.ts';
+import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
   deadlineStep,
@@ -46,7 +46,7 @@ import { confirmCertificate } from './trustCertificate.ts';
 export interface WizardOptions {
   readonly open: Omit<OpenConnectionOptions, 'secrets'>;
   /** Returns the secret to test with if the draft has none, as when editing a connection. */
-  readonly storedSecret: () => Promise<SecretReading>;
+  readonly storedSecret: () => Promise<SecretReadResult>;
   /** Called with a secret before it is tested, so that the log can redact it. */
   readonly noteSecret: (secret: ConnectionSecret) => void;
 }
@@ -239,7 +239,7 @@ async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promi
   const secret = draft.secret === '' ? null : draftToSecret(draft);
   if (secret !== null) options.noteSecret(secret);
   const secrets = {
-    read: (): Promise<SecretReading> =>
+    read: (): Promise<SecretReadResult> =>
       secret === null ? options.storedSecret() : Promise.resolve({ state: 'found', secret }),
   };
   return withProgressNotification(

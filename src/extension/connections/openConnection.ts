@@ -19,7 +19,7 @@ import { demoAddress } from '../demo/demoAddress.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
-import type { SecretReading } from '../storage/connectionSecrets.ts';
+import type { SecretReadResult } from '../storage/connectionSecrets.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 
 /** Creates the clients for a connection setting, for a remote aggregator, an embedded one or the demo. */
@@ -50,7 +50,7 @@ export interface Identities {
 
 /** A source of secrets: VS Code's SecretStorage, or a draft that is being tested. */
 export interface SecretReader {
-  read(connectionId: string): Promise<SecretReading>;
+  read(connectionId: string): Promise<SecretReadResult>;
 }
 
 export interface OpenConnectionOptions {
@@ -238,9 +238,9 @@ async function connectAggregator(
 }
 
 async function aggregatorKey(setting: AggregatorSetting, secrets: SecretReader): Promise<string> {
-  const reading = await secrets.read(setting.id);
-  if (reading.state === 'found' && reading.secret.kind === 'aggregator') return reading.secret.apiKey;
-  throw secretError(reading.state === 'unreadable' ? reading.reason : extensionMessages.keyNotStored());
+  const secretResult = await secrets.read(setting.id);
+  if (secretResult.state === 'found' && secretResult.secret.kind === 'aggregator') return secretResult.secret.apiKey;
+  throw secretError(secretResult.state === 'unreadable' ? secretResult.reason : extensionMessages.keyNotStored());
 }
 
 /**
@@ -251,9 +251,9 @@ export async function proxmoxConfig(
   setting: ProxmoxSetting,
   secrets: SecretReader,
 ): Promise<AggregatorConfigInput> {
-  const reading = await secrets.read(setting.id);
-  if (reading.state === 'unreadable') throw secretError(reading.reason);
-  const tokens = reading.state === 'found' && reading.secret.kind === 'proxmox' ? reading.secret.tokens : {};
+  const secretResult = await secrets.read(setting.id);
+  if (secretResult.state === 'unreadable') throw secretError(secretResult.reason);
+  const tokens = secretResult.state === 'found' && secretResult.secret.kind === 'proxmox' ? secretResult.secret.tokens : {};
   const without = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
   if (without.length === setting.clusters.length)
     throw secretError(

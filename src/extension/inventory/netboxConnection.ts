@@ -39,10 +39,10 @@ export async function netboxInputOf(
       other.enabled && other.kind === 'proxmox' && other.clusters.some(({ name }) => names.includes(name)),
   );
   if (namesake !== undefined) return leaveOut(`${namesake.name} has a cluster with the same name`);
-  const reading = await secrets.read(netboxSecretId);
-  if (reading.state !== 'found' || reading.secret.kind !== 'netbox')
+  const secretResult = await secrets.read(netboxSecretId);
+  if (secretResult.state !== 'found' || secretResult.secret.kind !== 'netbox')
     return leaveOut('no token is stored. Run "Proxbox: Connect NetBox…"');
-  return toNetBoxInput(netbox, reading.secret.token, names);
+  return toNetBoxInput(netbox, secretResult.secret.token, names);
 }
 
 /** Calls the listener when the NetBox setting or token changes. */

@@ -9,7 +9,7 @@ import type { SecretTurns } from './secretTurns.ts';
 export type { ConnectionSecret } from './connectionSecret.ts';
 
 /** The result of reading a secret. An unreadable secret is distinct from a missing one. */
-export type SecretReading =
+export type SecretReadResult =
   | { readonly state: 'found'; readonly secret: ConnectionSecret }
   | { readonly state: 'absent' }
   | { readonly state: 'unreadable'; readonly reason: string };
@@ -30,7 +30,7 @@ export class ConnectionSecrets {
     this.#turns = turns;
   }
 
-  async read(connectionId: string): Promise<SecretReading> {
+  async read(connectionId: string): Promise<SecretReadResult> {
     let text: string | undefined;
     try {
       text = await this.#storage.get(storageKey(connectionId));

@@ -5,7 +5,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { wordsOf } from '../changes/requestWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import type { ComparisonReading } from './deletionComparison.ts';
+import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /**
@@ -15,7 +15,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
  */
 export function deletionBanners(
   request: DeletionRequest,
-  comparison: ComparisonReading,
+  comparison: ComparisonResult,
   failure: string | null,
 ): Banner[] {
   return [
@@ -65,9 +65,9 @@ function endBanners(request: DeletionRequest): Banner[] {
 }
 
 /** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */
-function changeBanners(reading: ComparisonReading): Banner[] {
-  if (reading.kind !== 'read') return [];
-  const { live, changes, material, message } = reading.comparison;
+function changeBanners(result: ComparisonResult): Banner[] {
+  if (result.kind !== 'read') return [];
+  const { live, changes, material, message } = result.comparison;
   switch (live) {
     case 'replaced':
       return [

@@ -12,22 +12,22 @@ import { requestPageMessages } from './requestPageMessages.ts';
 /** Shows how a guest has changed since its approval request was created. */
 
 /** The loading state or result of comparing a request with the live guest. */
-export type ComparisonReading =
+export type ComparisonResult =
   | { readonly kind: 'reading' }
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'read'; readonly comparison: DeletionComparison };
 
 /** Returns the page section that lists the changes since the request. */
-export function comparisonSection(reading: ComparisonReading, request: DeletionRequest): PageBlock {
+export function comparisonSection(result: ComparisonResult, request: DeletionRequest): PageBlock {
   const part = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
     section('comparison', requestPageMessages.comparisonTitle(), explained(state), ...blocks);
-  if (reading.kind === 'reading')
+  if (result.kind === 'reading')
     return part(
       stateView(requestPageMessages.comparing, 'busy', 'sync', requestPageMessages.comparingExplanation()),
     );
-  if (reading.kind === 'failed')
-    return part(stateView(requestPageMessages.notCompared, 'unknown', 'question', reading.message));
-  const { live, message, changes } = reading.comparison;
+  if (result.kind === 'failed')
+    return part(stateView(requestPageMessages.notCompared, 'unknown', 'question', result.message));
+  const { live, message, changes } = result.comparison;
   const explanation = plainText(message ?? '', 300);
   const states: Readonly<Record<typeof live, StateView>> = {
     same: stateView(requestPageMessages.unchanged, 'calm', 'pass', explanation),

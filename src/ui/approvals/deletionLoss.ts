@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { disksOf, disksText } from '../changes/disksText.ts';
 import { haChanges, haText } from '../changes/planWords.ts';
-import type { ComparisonReading } from './deletionComparison.ts';
+import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Describes the impact of an approval request: lost data, side effects and HA changes. */
@@ -37,7 +37,7 @@ function snapshotLine(
 }
 
 /** Lists the guest's last backup and the side effects of the request. */
-export function alongLines(comparison: ComparisonReading, serverNowMs: number): string[] {
+export function alongLines(comparison: ComparisonResult, serverNowMs: number): string[] {
   if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
   const { along: sideEffects, last_backup: backup } = comparison.comparison;
   return [

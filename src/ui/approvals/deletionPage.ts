@@ -21,7 +21,7 @@ import { buttons, explained, lines, ownButton, section, text } from '../pages/bl
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
-import { type ComparisonReading, comparisonSection } from './deletionComparison.ts';
+import { type ComparisonResult, comparisonSection } from './deletionComparison.ts';
 import { requestedByText } from './deletionConfirmations.ts';
 import { alongLines, haLines, lostLines } from './deletionLoss.ts';
 import type { DeletionAddress } from './deletionRows.ts';
@@ -57,7 +57,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   #watch: Disposable | null = null;
   #request: DeletionRequest | null = null;
   #failure: string | null = null;
-  #comparison: ComparisonReading = { kind: 'reading' };
+  #comparison: ComparisonResult = { kind: 'reading' };
   #comparedVersion = '';
   #comparedAtMs = 0;
 
@@ -163,15 +163,15 @@ class DeletionPage extends BasePage implements ConsolePage {
     const { connectionId, requestId } = this.#address;
     const connection = this.#poller.connection(connectionId);
     if (connection === undefined) return;
-    const reading = await connection.intent.compareDeletion(requestId).then(
-      (comparison): ComparisonReading => ({ kind: 'read', comparison }),
-      (error: unknown): ComparisonReading => ({
+    const result = await connection.intent.compareDeletion(requestId).then(
+      (comparison): ComparisonResult => ({ kind: 'read', comparison }),
+      (error: unknown): ComparisonResult => ({
         kind: 'failed',
         message: intentSentence(error, connection.name),
       }),
     );
     if (version !== this.#comparedVersion) return;
-    this.#comparison = reading;
+    this.#comparison = result;
     this.changed.fire();
   }
 }
@@ -180,7 +180,7 @@ export interface DeletionFacts {
   readonly requestId: number;
   /** `null` until the request is loaded. */
   readonly request: DeletionRequest | null;
-  readonly comparison: ComparisonReading;
+  readonly comparison: ComparisonResult;
   readonly me: Me | null;
   /** The error of the latest poll. */
   readonly failure: string | null;

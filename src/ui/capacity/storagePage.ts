@@ -37,7 +37,7 @@ export function openStoragePage(about: string, surroundings: PageSurroundings): 
 class StoragePage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #reading: PagePoller<StorageDetail>;
+  readonly #poller: PagePoller<StorageDetail>;
   #timeframe: LoadTimeframe = 'week';
 
   constructor(storageId: string, surroundings: PageSurroundings) {
@@ -45,7 +45,7 @@ class StoragePage extends BasePage implements ConsolePage {
     this.about = storageId;
     this.#surroundings = surroundings;
     const { model, clock } = surroundings;
-    this.#reading = this.owned.add(
+    this.#poller = this.owned.add(
       new PagePoller({
         clock,
         everyMs: (detail) => (detail !== null && detail.guestsRead < detail.guestsAsked ? soonMs : everyMs),
@@ -68,7 +68,7 @@ class StoragePage extends BasePage implements ConsolePage {
       storage === undefined ? this.about.slice(this.about.lastIndexOf('/') + 1) : storageLabel(storage);
     const entry = this.#entry;
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
-    const { value: detail, error } = this.#reading;
+    const { value: detail, error } = this.#poller;
     return {
       tab: cluster === null ? label : capacityMessages.storageTab({ storage: label, cluster }),
       title: label,
@@ -91,12 +91,12 @@ class StoragePage extends BasePage implements ConsolePage {
   handle({ name, value }: PageInput): void {
     if (name === 'timeframe')
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
-    void this.#reading.readNow();
+    void this.#poller.readNow();
     this.changed.fire();
   }
 
   setVisible(isVisible: boolean): void {
-    this.#reading.setVisible(isVisible);
+    this.#poller.setVisible(isVisible);
   }
 
   get #entry(): ClusterEntry | undefined {

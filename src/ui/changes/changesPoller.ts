@@ -55,7 +55,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   async identityChanged(connectionId: string): Promise<void> {
     this.known.delete(connectionId);
     // A poll in progress still uses the previous identity and would store that identity's permissions.
-    await this.reading.inFlight;
+    await this.poller.inFlight;
     this.known.delete(connectionId);
     await this.refresh();
   }

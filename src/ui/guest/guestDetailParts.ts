@@ -8,7 +8,7 @@ import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { configSections } from './guestConfig.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts, GuestPart, GuestReading } from './guestPageFacts.ts';
+import type { GuestPageFacts, GuestPart, GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { taskRow } from './guestTasks.ts';
 
@@ -22,9 +22,9 @@ export const ofProxmox = { connectionName: '', clusterName: '' };
 
 /** Returns the load over a timeframe, in local time. */
 export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): GuestPageModel['load'] {
-  const { detail, reading, entry, model } = facts;
-  if (detail === null) return { timeframe, points: [], notice: loadingNotice(reading) };
-  const cachedAtMs = cachedAt(reading, 'load');
+  const { detail, result, entry, model } = facts;
+  if (detail === null) return { timeframe, points: [], notice: loadingNotice(result) };
+  const cachedAtMs = cachedAt(result, 'load');
   if (detail.loadTimeframe !== timeframe)
     return { timeframe, points: [], notice: guestPageMessages.loadingTimeframe({ timeframe }) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
@@ -40,13 +40,13 @@ export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): 
 
 /** Returns the snapshots, newest first, in local time. */
 export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snapshots'] {
-  const { detail, reading, entry, model } = facts;
-  if (detail === null) return { rows: [], notice: loadingNotice(reading) };
+  const { detail, result, entry, model } = facts;
+  if (detail === null) return { rows: [], notice: loadingNotice(result) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const rows = [...(detail.snapshots ?? [])]
     .reverse()
     .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
-  const cachedAtMs = cachedAt(reading, 'snapshots');
+  const cachedAtMs = cachedAt(result, 'snapshots');
   if (detail.snapshotsError !== null) return { rows, notice: errorNotice(detail.snapshotsError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   if (detail.snapshots === null) return { rows, notice: guestPageMessages.snapshotsNotReported() };
@@ -55,13 +55,13 @@ export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snaps
 
 /** Returns the recent tasks, newest first. */
 export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
-  const { detail, reading, entry, model } = facts;
-  if (detail === null) return { rows: [], notice: loadingNotice(reading) };
+  const { detail, result, entry, model } = facts;
+  if (detail === null) return { rows: [], notice: loadingNotice(result) };
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const rows = [...detail.tasks]
     .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
     .map((task) => taskRow(task, clockOffsetMs, entry?.id ?? null));
-  const cachedAtMs = cachedAt(reading, 'tasks');
+  const cachedAtMs = cachedAt(result, 'tasks');
   if (detail.tasksError !== null) return { rows, notice: errorNotice(detail.tasksError, cachedAtMs) };
   if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
   // Without this privilege, Proxmox lists only the token's own tasks.
@@ -73,14 +73,14 @@ export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
 
 /** Returns the configuration sections and the pending changes. */
 export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config'] {
-  const { detail, reading, guest, entry } = facts;
-  if (detail === null) return { sections: [], pending: [], notice: loadingNotice(reading) };
+  const { detail, result, guest, entry } = facts;
+  if (detail === null) return { sections: [], pending: [], notice: loadingNotice(result) };
   const sections = detail.config === null ? [] : configSections(detail.config, guest?.kind ?? 'unknown');
   const pending = (detail.pending ?? []).map(({ key, now, next }) => ({
     key: plainText(key, 60),
     value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
   }));
-  const cachedAtMs = cachedAt(reading, 'config');
+  const cachedAtMs = cachedAt(result, 'config');
   if (detail.configError !== null)
     return { sections, pending, notice: errorNotice(detail.configError, cachedAtMs) };
   if (detail.guest === null) return { sections, pending, notice: whyNotListed(entry) };
@@ -97,10 +97,10 @@ export function whyNotListed(entry: ClusterEntry | undefined): string {
   return guestPageMessages.sectionNotReported({ reason: hidden ?? guestPageMessages.notListed() });
 }
 
-function loadingNotice(reading: GuestReading): string {
-  return reading.state === 'failed'
+function loadingNotice(result: GuestDetailResult): string {
+  return result.state === 'failed'
     ? guestPageMessages.sectionUnavailable({
-        reason: explainFleetError(reading.error, { connectionName: '' }).what,
+        reason: explainFleetError(result.error, { connectionName: '' }).what,
       })
     : guestPageMessages.loading();
 }
@@ -115,6 +115,6 @@ function ageNotice(cachedAtMs: number | null): string | null {
 }
 
 /** Returns when the cached data of a part was loaded; `null` if the part is current. */
-export function cachedAt(reading: GuestReading, part: GuestPart): number | null {
-  return reading.state === 'reading' ? null : (reading.cachedAtMs?.[part] ?? null);
+export function cachedAt(result: GuestDetailResult, part: GuestPart): number | null {
+  return result.state === 'reading' ? null : (result.cachedAtMs?.[part] ?? null);
 }

@@ -16,25 +16,25 @@ import { guestTaskMessages } from './guestTaskMessages.ts';
 /** Builds the network and backup cards of the guest page. */
 
 /** The value of a request, or its error. Both are `null` while it is loading. */
-interface Reading<T> {
+interface ReadResult<T> {
   readonly value: T | null;
   readonly error: FleetError | null;
 }
 
 /** The results of the slower requests: guest agent data, replication and backups. */
-export interface FactsReading {
-  readonly facts: Reading<GuestFacts>;
-  readonly backups: Reading<GuestBackups>;
+export interface FactsResult {
+  readonly facts: ReadResult<GuestFacts>;
+  readonly backups: ReadResult<GuestBackups>;
 }
 
 /** The result before anything has been loaded. */
-export const nothingRead: FactsReading = {
+export const nothingRead: FactsResult = {
   facts: { value: null, error: null },
   backups: { value: null, error: null },
 };
 
 /** Returns a guest's addresses, hostname, operating system and agent status. */
-export function networkFacts({ facts: { value, error } }: FactsReading): Fact[] {
+export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
   if (value === null) return [{ label: guestPageMessages.addresses(), value: unread(error) }];
   const { nics, agent, hostName, osName, insideError } = value;
   if (insideError !== null) return [{ label: guestPageMessages.addresses(), value: unread(insideError) }];
@@ -92,7 +92,7 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
 };
 
 /** Returns a guest's last backup and the status of its replication jobs. */
-export function safetyFacts({ facts, backups }: FactsReading, nowMs: number, clockOffsetMs: number): Fact[] {
+export function safetyFacts({ facts, backups }: FactsResult, nowMs: number, clockOffsetMs: number): Fact[] {
   const agoText = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
   return [

@@ -131,8 +131,8 @@ function unknownSentence(facts: GuestPageFacts, notManaged: boolean): string {
   );
 }
 
-function unknownReason({ context, detail, reading, guest, entry }: GuestPageFacts): string {
-  if (reading.state === 'failed') return explainFleetError(reading.error, { connectionName: '' }).what;
+function unknownReason({ context, detail, result, guest, entry }: GuestPageFacts): string {
+  if (result.state === 'failed') return explainFleetError(result.error, { connectionName: '' }).what;
   if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).what;
   if (isOld(context)) return guestPageMessages.clusterUnreachable();
   return (

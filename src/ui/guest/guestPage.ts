@@ -16,9 +16,9 @@ import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consol
 import { PagePoller } from '../pages/pagePoller.ts';
 import { serverOf } from '../serverOf.ts';
 import { guestContent } from './guestContent.ts';
-import type { GuestReading } from './guestPageFacts.ts';
+import type { GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { GuestReadings } from './guestReadings.ts';
+import { GuestDetailCache } from './guestReadings.ts';
 import { GuestView } from './guestView.ts';
 
 /** The guest page: polls a guest's details and handles the user's input. */
@@ -43,8 +43,8 @@ class GuestPage extends BasePage implements ConsolePage {
   readonly #surroundings: PageSurroundings;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
-  readonly #readings = new GuestReadings();
-  readonly #detail: PagePoller<GuestReading>;
+  readonly #detailCache = new GuestDetailCache();
+  readonly #detail: PagePoller<GuestDetailResult>;
   readonly #facts: PagePoller<GuestFacts>;
   readonly #backups: PagePoller<GuestBackups>;
   #timeframe: LoadTimeframe = 'hour';
@@ -62,7 +62,7 @@ class GuestPage extends BasePage implements ConsolePage {
     super();
     this.about = guestId;
     this.#surroundings = surroundings;
-    const reading = <T>(everyMs: number, read: () => Promise<T>): PagePoller<T> =>
+    const pagePoller = <T>(everyMs: number, read: () => Promise<T>): PagePoller<T> =>
       this.owned.add(
         new PagePoller({
           clock: surroundings.clock,
@@ -71,9 +71,9 @@ class GuestPage extends BasePage implements ConsolePage {
           read,
         }),
       );
-    this.#detail = reading(detailMs, () => this.#readDetail());
-    this.#facts = reading(factsMs, () => this.#request(routes.guestFacts));
-    this.#backups = reading(factsMs, () => this.#request(routes.guestBackups));
+    this.#detail = pagePoller(detailMs, () => this.#readDetail());
+    this.#facts = pagePoller(factsMs, () => this.#request(routes.guestFacts));
+    this.#backups = pagePoller(factsMs, () => this.#request(routes.guestBackups));
     this.#poller = poller;
     this.owned.add(
       poller.onDidChange(() => {
@@ -118,12 +118,12 @@ class GuestPage extends BasePage implements ConsolePage {
       return this.#surroundings.run('proxbox.guest.compareSnapshots', { id: this.about, snapshot: value });
     if (name === 'rollBack') return this.#surroundings.run('proxbox.guest.rollBack', this.about);
     if (name !== 'refresh') return;
-    for (const reading of [this.#detail, this.#facts, this.#backups]) void reading.readNow();
+    for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
     return this.#surroundings.run('proxbox.view.refresh');
   }
 
   setVisible(isVisible: boolean): void {
-    for (const reading of [this.#detail, this.#facts, this.#backups]) reading.setVisible(isVisible);
+    for (const pagePoller of [this.#detail, this.#facts, this.#backups]) pagePoller.setVisible(isVisible);
   }
 
   async #request<Reply extends z.ZodType>(
@@ -152,8 +152,8 @@ class GuestPage extends BasePage implements ConsolePage {
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
-    const reading = this.#detail.value;
-    if (reading !== null && 'detail' in reading && (reading.detail?.pending ?? []).length > 0)
+    const pagePoller = this.#detail.value;
+    if (pagePoller !== null && 'detail' in pagePoller && (pagePoller.detail?.pending ?? []).length > 0)
       this.#detail.renew();
   }
 
@@ -209,11 +209,11 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */
-  async #readDetail(): Promise<GuestReading> {
+  async #readDetail(): Promise<GuestDetailResult> {
     const { cluster, vmid, connection } = this.#server();
     return connection.guestDetail(cluster, vmid, this.#timeframe).then(
-      (detail) => this.#readings.read(detail, this.#surroundings.clock.now()),
-      (error: unknown) => this.#readings.failed(toFleetError(error)),
+      (detail) => this.#detailCache.read(detail, this.#surroundings.clock.now()),
+      (error: unknown) => this.#detailCache.failed(toFleetError(error)),
     );
   }
 }

@@ -16,7 +16,7 @@ interface CachedParts {
 }
 
 /** The loading state or result of the request for a guest's details. */
-export type GuestReading =
+export type GuestDetailResult =
   | { readonly state: 'reading' }
   | ({ readonly state: 'read'; readonly detail: GuestDetail } & CachedParts)
   /** `detail` holds the last successful response, if any. */
@@ -33,6 +33,6 @@ export interface GuestPageFacts {
   readonly context: ClusterContext | undefined;
   readonly guest: Guest | null;
   readonly detail: GuestDetail | null;
-  readonly reading: GuestReading;
+  readonly result: GuestDetailResult;
   readonly nowMs: number;
 }

@@ -1,17 +1,17 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
-import { type GuestPart, type GuestReading, guestParts } from './guestPageFacts.ts';
+import { type GuestPart, type GuestDetailResult, guestParts } from './guestPageFacts.ts';
 
 /**
  * Caches a guest's details between polls. A part that fails to load keeps its previous value and load time, so that
  * the page still shows it while the cluster is unreachable.
  */
-export class GuestReadings {
+export class GuestDetailCache {
   #detail: GuestDetail | null = null;
   readonly #readMs = new Map<GuestPart, number>();
 
   /** Stores a response, and fills in its failed parts from the cache. */
-  read(reported: GuestDetail, nowMs: number): GuestReading {
+  read(reported: GuestDetail, nowMs: number): GuestDetailResult {
     const before = this.#detail;
     let detail = reported;
     for (const part of guestParts) {
@@ -30,7 +30,7 @@ export class GuestReadings {
   }
 
   /** Returns the cached details after a failed request. */
-  failed(error: FleetError): GuestReading {
+  failed(error: FleetError): GuestDetailResult {
     return { state: 'failed', error, detail: this.#detail, cachedAtMs: this.#times(guestParts) };
   }
 

@@ -25,7 +25,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   if (guest === null) {
     const hidden = entry === undefined ? null : whyHidden(entry.record, 'guests');
     if (hidden !== null) return { state: notReportedState(hidden), facts: [] };
-    const missing = detail !== null && detail.guest === null && facts.reading.state === 'read';
+    const missing = detail !== null && detail.guest === null && facts.result.state === 'read';
     return {
       state: missing
         ? stateView(guestPageMessages.guestNotFound, 'unknown', 'question', guestPageMessages.notListed())
@@ -39,7 +39,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
     context === undefined || context.lastKnown !== null || memoriesOf('guest', context.cluster) !== 'none';
   const run = verdict ?? guestState(guest, { nodeLost: false });
   // Cached details are older than the metrics in the guest list.
-  const cachedAtMs = cachedAt(facts.reading, 'status');
+  const cachedAtMs = cachedAt(facts.result, 'status');
   const current = cachedAtMs === null ? status : null;
   const cpu = current?.cpuRatio ?? guest.cpuRatio;
   const cores = current?.maxCpu ?? guest.maxCpu;

@@ -18,10 +18,10 @@ import { hasInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindWord } from '../text/rowWords.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
-import { type FactsReading, networkFacts, nothingRead, safetyFacts } from './guestFactsPart.ts';
+import { type FactsResult, networkFacts, nothingRead, safetyFacts } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts, GuestReading } from './guestPageFacts.ts';
+import type { GuestPageFacts, GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { guestRunPart } from './guestRunPart.ts';
 
@@ -31,7 +31,7 @@ import { guestRunPart } from './guestRunPart.ts';
 export interface GuestExtras {
   /** Whether the user has expanded the placement explanation. */
   readonly isExplained?: boolean;
-  readonly more?: FactsReading;
+  readonly more?: FactsResult;
 }
 
 /**
@@ -90,18 +90,18 @@ export class GuestView {
   }
 
   build(
-    reading: GuestReading,
+    result: GuestDetailResult,
     timeframe: LoadTimeframe,
     nowMs: number,
     { isExplained = false, more = nothingRead }: GuestExtras = {},
   ): GuestPageModel {
-    const detail = this.#detailOf(reading);
+    const detail = this.#detailOf(result);
     const { clusterId } = this;
     const entry = clusterId === null ? undefined : this.#model.clusterEntry(clusterId);
     const context = clusterId === null ? undefined : this.#model.context(clusterId, nowMs);
     const guest = this.#model.guest(this.id) ?? detail?.guest ?? null;
     this.#noteMove(guest?.node ?? null, nowMs);
-    const facts: GuestPageFacts = { model: this.#model, entry, context, guest, detail, reading, nowMs };
+    const facts: GuestPageFacts = { model: this.#model, entry, context, guest, detail, result, nowMs };
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -144,11 +144,11 @@ export class GuestView {
   }
 
   /** Ignores a late response that belongs to another guest. */
-  #detailOf(reading: GuestReading): GuestDetail | null {
-    if (reading.state === 'reading' || reading.detail === null) return null;
+  #detailOf(result: GuestDetailResult): GuestDetail | null {
+    if (result.state === 'reading' || result.detail === null) return null;
     const { address } = this;
-    const { cluster, vmid } = reading.detail;
-    return address?.vmid === vmid && address.cluster === cluster ? reading.detail : null;
+    const { cluster, vmid } = result.detail;
+    return address?.vmid === vmid && address.cluster === cluster ? result.detail : null;
   }
 
   #noteMove(node: string | null, nowMs: number): void {
@@ -175,24 +175,24 @@ export class GuestView {
 }
 
 function banners(facts: GuestPageFacts): readonly Banner[] {
-  const { entry, reading, nowMs, model, guest } = facts;
+  const { entry, result, nowMs, model, guest } = facts;
   if (entry === undefined) return [];
   const guestId = guest === null ? '' : model.guestId(entry.id, guest.vmid);
   const list = pageBanners(model, [entry], nowMs, guestId);
-  if (reading.state === 'failed') {
-    const { tone, icon } = failureState(reading.error, null, nowMs);
+  if (result.state === 'failed') {
+    const { tone, icon } = failureState(result.error, null, nowMs);
     // A banner for an unreachable cluster or connection already covers this error.
     if (!list.some(({ id }) => /^(?:unreachable|connection) /.test(id))) {
       list.push(
-        errorBanner(`guest/${reading.error.code}`, reading.error, tone, icon, {
+        errorBanner(`guest/${result.error.code}`, result.error, tone, icon, {
           connection: entry.connection,
           clusterName: entry.record.name,
           retryAtMs: null,
           nowMs,
           dataFromMs:
-            reading.detail === null
+            result.detail === null
               ? null
-              : model.toConsoleTime(entry.connection.id, reading.detail.serverTimeMs),
+              : model.toConsoleTime(entry.connection.id, result.detail.serverTimeMs),
         }),
       );
     }

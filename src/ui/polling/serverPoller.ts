@@ -26,7 +26,7 @@ export abstract class ServerPoller<
   protected readonly clock: Clock;
   /** The last snapshot of each server, by connection id. */
   protected readonly known = new Map<string, Snapshot>();
-  protected readonly reading: Poller;
+  protected readonly poller: Poller;
   readonly #connections: ServerPollerOptions<Server>['connections'];
   /** The ids of the servers that were included in the last poll. */
   #polledIds: ReadonlySet<string> = new Set();
@@ -37,7 +37,7 @@ export abstract class ServerPoller<
   constructor({ connections, clock }: ServerPollerOptions<Server>) {
     this.clock = clock;
     this.#connections = connections;
-    this.reading = new Poller(clock, async () => {
+    this.poller = new Poller(clock, async () => {
       await this.#readAll();
       return this.pauseMs(this.isWatched);
     });
@@ -59,7 +59,7 @@ export abstract class ServerPoller<
   /** Polls more often until the result is disposed. Used while the data is visible. */
   watch(): Disposable {
     this.#watchers += 1;
-    if (this.#watchers === 1) this.reading.start(0);
+    if (this.#watchers === 1) this.poller.start(0);
     return toDisposable(() => {
       this.#watchers -= 1;
     });
@@ -67,8 +67,8 @@ export abstract class ServerPoller<
 
   /** Polls immediately, and keeps polling from then on. Never rejects; failures are recorded in the snapshots. */
   refresh(): Promise<void> {
-    const poll = this.reading.pollNow();
-    this.reading.start();
+    const poll = this.poller.pollNow();
+    this.poller.start();
     return poll;
   }
 
@@ -78,7 +78,7 @@ export abstract class ServerPoller<
   }
 
   dispose(): void {
-    this.reading.dispose();
+    this.poller.dispose();
     this.#changed.dispose();
   }
 
@@ -94,11 +94,11 @@ export abstract class ServerPoller<
 
   /** Restarts the timer. Call this when the interval may have changed. */
   protected reschedule(): void {
-    this.reading.start(this.pauseMs(this.isWatched));
+    this.poller.start(this.pauseMs(this.isWatched));
   }
 
   protected announce(): void {
-    if (!this.reading.isDisposed) this.#changed.fire();
+    if (!this.poller.isDisposed) this.#changed.fire();
   }
 
   async #readAll(): Promise<void> {

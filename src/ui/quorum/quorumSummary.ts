@@ -134,7 +134,7 @@ function calmLabel(model: FleetModel, nowMs: number): Label {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
   });
-  const reading = readingName(model, contexts);
+  const loading = loadingName(model, contexts);
   const open = (argument: string | undefined): Label['target'] =>
     argument === undefined
       ? { command: 'proxbox.connection.add', argument }
@@ -152,10 +152,10 @@ function calmLabel(model: FleetModel, nowMs: number): Label {
     target: open(argument),
     nextTickMs,
   });
-  if (reading !== null)
+  if (loading !== null)
     return label(
       'loading~spin',
-      statusBarMessages.loading({ name: reading }),
+      statusBarMessages.loading({ name: loading }),
       contexts[0]?.entry.id,
       undefined,
       1_000,
@@ -188,7 +188,7 @@ function marginRank({ cluster }: ClusterContext): number {
 }
 
 /** Returns the name of a cluster or server that is still loading for the first time. */
-function readingName(
+function loadingName(
   model: FleetModel,
   contexts: readonly {
     readonly entry: ClusterEntry;

@@ -46,7 +46,7 @@ export function openTasksPage(about: string, surroundings: PageSurroundings): Co
 /** Only one instance is open at a time, and the user switches the cluster and time range within it. */
 class TasksPage extends BasePage implements ConsolePage {
   readonly #surroundings: PageSurroundings;
-  readonly #reading: PagePoller<readonly ServerTasks[]>;
+  readonly #poller: PagePoller<readonly ServerTasks[]>;
   readonly #table: ListedTable;
   #place: string;
   #range: TaskRange;
@@ -57,7 +57,7 @@ class TasksPage extends BasePage implements ConsolePage {
     this.#range = range;
     this.#surroundings = surroundings;
     const { model, clock } = surroundings;
-    this.#reading = this.owned.add(
+    this.#poller = this.owned.add(
       new PagePoller({
         clock,
         everyMs: () => everyMs,
@@ -77,7 +77,7 @@ class TasksPage extends BasePage implements ConsolePage {
         if (known === clusters()) return;
         // A cluster that appears after the page was opened, as after a window reload, has not been queried yet.
         known = clusters();
-        this.#reading.renew();
+        this.#poller.renew();
         this.changed.fire();
       }),
     );
@@ -89,7 +89,7 @@ class TasksPage extends BasePage implements ConsolePage {
       ),
     );
     this.#table = new ListedTable(() =>
-      failedTaskTable(model, this.#place, this.#reading.value, clock.now()),
+      failedTaskTable(model, this.#place, this.#poller.value, clock.now()),
     );
   }
 
@@ -106,7 +106,7 @@ class TasksPage extends BasePage implements ConsolePage {
 
   build(): PageContent {
     const { model } = this.#surroundings;
-    const answers = this.#reading.value;
+    const answers = this.#poller.value;
     const count = answers?.reduce(
       (sum, { answer }) => sum + ('tasks' in answer ? answer.tasks.length : 0),
       0,
@@ -120,7 +120,7 @@ class TasksPage extends BasePage implements ConsolePage {
           ? failedTaskMessages.title()
           : failedTaskMessages.nodeTitle({ node: nameText(node.name) }),
       subtitle: entry === undefined ? commonMessages.allClusters() : clusterDisplayName(model, entry),
-      state: count === undefined ? [{ state: reading }] : '',
+      state: count === undefined ? [{ state: loadingState }] : '',
       choices: [
         clusterChoice(model, entry?.id ?? everyCluster),
         listChoice(
@@ -144,7 +144,7 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 
   setVisible(isVisible: boolean): void {
-    this.#reading.setVisible(isVisible);
+    this.#poller.setVisible(isVisible);
   }
 
   #banners(): Banner[] {
@@ -153,7 +153,7 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 
   #renew(isOther = true): void {
-    void this.#reading.readNow(isOther);
+    void this.#poller.readNow(isOther);
     this.changed.fire();
   }
 
@@ -183,4 +183,4 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 }
 
-const reading = stateView(failedTaskMessages.loading, 'busy', 'sync', failedTaskMessages.loadingTasks());
+const loadingState = stateView(failedTaskMessages.loading, 'busy', 'sync', failedTaskMessages.loadingTasks());

@@ -42,7 +42,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
         plainText(state, 420),
       );
     case 'reading':
-      return readingState(state);
+      return connectionState(state);
     default:
       return unlistedState(state);
   }
@@ -266,7 +266,7 @@ function recordedArmingState(state: string): StateView {
 }
 
 /** Returns the state of the aggregator's connection to the cluster. */
-function readingState(state: string): StateView {
+function connectionState(state: string): StateView {
   switch (state) {
     case 'read':
       return stateView(

@@ -153,10 +153,10 @@ class TimelinePage extends BasePage implements ConsolePage {
    * Updates the page when a load starts and ends, and schedules the next one. Ignores the result if the feed has been
    * replaced.
    */
-  #follow(reading: Promise<void>): void {
+  #follow(request: Promise<void>): void {
     const feed = this.#feed;
     this.changed.fire();
-    void reading.then(() => {
+    void request.then(() => {
       if (feed !== this.#feed) return;
       this.changed.fire();
       this.#next?.dispose();

@@ -26,52 +26,52 @@ interface CategoryWords {
   readonly kind: MemberKind | null;
   readonly section: SectionName;
   readonly empty: string;
-  readonly reading: string;
+  readonly loading: string;
 }
 
 export const categories: Readonly<Record<CategoryName, CategoryWords>> = {
-  attention: { label: treeMessages.needsAttention(), kind: null, section: 'status', empty: '', reading: '' },
+  attention: { label: treeMessages.needsAttention(), kind: null, section: 'status', empty: '', loading: '' },
   nodes: {
     label: treeMessages.nodes(),
     kind: 'node',
     section: 'status',
     empty: treeMessages.noNodes(),
-    reading: treeMessages.loadingNodes(),
+    loading: treeMessages.loadingNodes(),
   },
   groups: {
     label: treeMessages.haGroups(),
     kind: 'group',
     section: 'haGroups',
     empty: treeMessages.noHaGroups(),
-    reading: treeMessages.loadingHaGroups(),
+    loading: treeMessages.loadingHaGroups(),
   },
   rules: {
     label: treeMessages.haRules(),
     kind: 'rule',
     section: 'haRules',
     empty: treeMessages.noHaRules(),
-    reading: treeMessages.loadingHaRules(),
+    loading: treeMessages.loadingHaRules(),
   },
   resources: {
     label: treeMessages.haResources(),
     kind: 'ha',
     section: 'haResources',
     empty: treeMessages.noHaResources(),
-    reading: treeMessages.loadingHaResources(),
+    loading: treeMessages.loadingHaResources(),
   },
   guests: {
     label: treeMessages.guests(),
     kind: 'guest',
     section: 'resources',
     empty: treeMessages.noGuests(),
-    reading: treeMessages.loadingGuests(),
+    loading: treeMessages.loadingGuests(),
   },
   storages: {
     label: treeMessages.storage(),
     kind: 'storage',
     section: 'resources',
     empty: '',
-    reading: treeMessages.loadingStorage(),
+    loading: treeMessages.loadingStorage(),
   },
 };
 
@@ -155,7 +155,7 @@ export function renderNote(
   const clusterName = cluster.name;
   switch (kind) {
     case 'reading':
-      return noteRow(id, { label: words.reading, tone: 'busy', icon: 'sync', clusterName });
+      return noteRow(id, { label: words.loading, tone: 'busy', icon: 'sync', clusterName });
     case 'empty':
       return noteRow(id, {
         label: words.empty,

@@ -72,10 +72,10 @@ export async function checkStep(
   };
   try {
     const probe = new ClusterProbe(api);
-    const reading = readMembership(api);
-    const isOffline = async (node: string): Promise<boolean> => (await reading).offlineNodes.has(node);
+    const membershipPromise = readMembership(api);
+    const isOffline = async (node: string): Promise<boolean> => (await membershipPromise).offlineNodes.has(node);
     const [membership, subject] = await Promise.all([
-      reading,
+      membershipPromise,
       verb.on.read(api, step.subject, isOffline),
       probe.rights(),
     ]);

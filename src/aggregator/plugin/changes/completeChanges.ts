@@ -33,10 +33,10 @@ export async function completeChanges(
     'vm' in source && diff.op !== 'delete' ? { ...source, isNew: diff.op === 'create' } : [],
   );
   const idsOf = (sources: typeof read): number[] => sources.map(({ vm }) => vm.id);
-  let reading: ReturnType<typeof readVmParts> | undefined;
+  let pendingRead: ReturnType<typeof readVmParts> | undefined;
   const partsOf = async ({ client, vm }: ChangeSource): Promise<VmParts> => {
-    reading ??= readVmParts(client, idsOf(read), idsOf(read.filter(({ isNew }) => isNew)));
-    return (await reading)(vm.id);
+    pendingRead ??= readVmParts(client, idsOf(read), idsOf(read.filter(({ isNew }) => isNew)));
+    return (await pendingRead)(vm.id);
   };
   const completed: (CompletedChange | IntentRefusal)[] = [];
   for (const change of changes)

@@ -369,10 +369,10 @@ function mightHave(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint)
 
 /** Resolves with the reason instead of rejecting when NetBox cannot be read. */
 export async function orUnread<T extends object>(
-  reading: Promise<T>,
+  pendingRead: Promise<T>,
 ): Promise<T | { readonly unread: string }> {
   try {
-    return await reading;
+    return await pendingRead;
   } catch (error) {
     if (!isNetBoxFailure(error) && !(error instanceof RegistrationRefusal)) throw error;
     return { unread: branchChangeMessages.netboxUnreadable({ reason: error.message.replace(/\.$/, '') }) };

@@ -31,8 +31,8 @@ async function updateAggregatorKey(services: Services, setting: AggregatorSettin
 }
 
 async function updateTokens(services: Services, setting: ProxmoxSetting): Promise<void> {
-  const reading = await services.secrets.read(setting.id);
-  const known = reading.state === 'found' && reading.secret.kind === 'proxmox' ? reading.secret.tokens : {};
+  const secretResult = await services.secrets.read(setting.id);
+  const known = secretResult.state === 'found' && secretResult.secret.kind === 'proxmox' ? secretResult.secret.tokens : {};
   const tokens: Record<string, string> = { ...known };
   for (const { name } of setting.clusters) {
     const before = Object.hasOwn(known, name) ? parsePveToken(known[name] ?? '') : null;

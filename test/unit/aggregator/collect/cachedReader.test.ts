@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { CachedReader } from '../../../../src/aggregator/collect/cachedReader.ts';
-import type { ClusterList, Reading } from '../../../../src/aggregator/collector.ts';
+import type { ClusterList, ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, type ListPath, never, readerOver, rowsOf } from './harness.ts';
 
@@ -34,7 +34,7 @@ function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
   };
 }
 
-const stateOf = (reading: Reading | undefined): unknown =>
+const stateOf = (reading: ListResult | undefined): unknown =>
   reading?.state === 'read' ? reading.rows[0]?.state : reading?.state;
 
 describe('CachedReader', () => {

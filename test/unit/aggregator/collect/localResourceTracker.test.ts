@@ -86,7 +86,7 @@ class Fixture {
   }
 
   get known(): number[] {
-    return [...this.tracker.known.readings.keys()].sort();
+    return [...this.tracker.known.entries.keys()].sort();
   }
 
   /** Advances the clock and returns the configurations requested since the last call. */
@@ -185,7 +185,7 @@ describe('local resource tracking', () => {
     answered({ digest: '', scsi0: 'old:1' });
     await k.clock.advance(1_000);
     assert.deepEqual(
-      k.tracker.known.readings.get(101)?.value.storages.map(({ name }) => name),
+      k.tracker.known.entries.get(101)?.value.storages.map(({ name }) => name),
       ['new'],
     );
   });
@@ -204,7 +204,7 @@ describe('local resource tracking', () => {
     k.enable();
     k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
     await k.readIn(minute);
-    const before = k.tracker.known.readings.get(102);
+    const before = k.tracker.known.entries.get(102);
     k.answer = (path) => {
       if (path.includes('/102/')) return failure('forbidden', 'Permission check failed', 403);
       if (path.includes('/103/')) return { digest: '', scsi0: 7 };
@@ -212,9 +212,9 @@ describe('local resource tracking', () => {
     };
     k.tracker.invalidate([101, 102, 103, 104]);
     assert.equal((await k.readIn(10_000)).length, 4);
-    const storages = (vmid: number) => k.tracker.known.readings.get(vmid)?.value.storages[0]?.name;
+    const storages = (vmid: number) => k.tracker.known.entries.get(vmid)?.value.storages[0]?.name;
     assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
-    assert.equal(k.tracker.known.readings.get(102), before);
+    assert.equal(k.tracker.known.entries.get(102), before);
   });
 
   it('backs off from a failing guest', async () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestPace.ts';
-import { createReadingTurns, GuestReader } from '../../../../src/aggregator/collect/guestReader.ts';
+import { createSharedReadSchedule, GuestReader } from '../../../../src/aggregator/collect/guestReader.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('two guest configuration views of one cluster', () => {
   it('alternate their reads, so that they share one connection', async () => {
     const clock = new FakeClock();
-    const turns = createReadingTurns();
+    const turns = createSharedReadSchedule();
     const starts: { readonly who: string; readonly atMs: number }[] = [];
     const guests = Array.from({ length: 20 }, (_, index) => ({
       vmid: 101 + index,
@@ -44,7 +44,7 @@ describe('a guest configuration view in a large fleet', () => {
     const clock = new FakeClock(0);
     const starts: number[] = [];
     const reader = new GuestReader({
-      turns: createReadingTurns(() => clock.now() >= busyFromMs && clock.now() < busyUntilMs),
+      turns: createSharedReadSchedule(() => clock.now() >= busyFromMs && clock.now() < busyUntilMs),
       clock,
       random: () => 0.5,
       changed: () => undefined,

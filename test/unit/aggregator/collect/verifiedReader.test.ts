@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReader.ts';
-import type { Reading } from '../../../../src/aggregator/collector.ts';
+import type { ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { FakeProxmox, failure, healthyLists, never, readerOver, rowsOf } from './harness.ts';
@@ -24,8 +24,8 @@ function cutOff(proxmox: FakeProxmox | undefined): void {
   for (const row of rowsOf(proxmox?.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;
 }
 
-const toldBy = (reading: Reading): unknown =>
-  reading.state === 'read' ? reading.rows[0]?.told_by : reading.state;
+const toldBy = (result: ListResult): unknown =>
+  result.state === 'read' ? result.rows[0]?.told_by : result.state;
 
 describe('VerifiedReader', () => {
   it('switches to a node with quorum if the preferred one has none', async () => {
@@ -123,9 +123,9 @@ describe('VerifiedReader', () => {
     await reader.read('haResources');
     proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
     await clock.advance(2_000);
-    const reading = await reader.read('haResources');
+    const result = await reader.read('haResources');
     assert.match(
-      reading.state === 'failed' ? reading.error.message : reading.state,
+      result.state === 'failed' ? result.error.message : result.state,
       messagePattern(collectMessages.wrongCluster),
     );
   });
@@ -140,12 +140,12 @@ describe('VerifiedReader', () => {
     const waitedMs = async (): Promise<number> => {
       const startedMs = clock.now();
       let endedMs = Number.NaN;
-      const reading = reader.read('nodes').then((answer) => {
+      const result = reader.read('nodes').then((answer) => {
         endedMs = clock.now();
         return answer;
       });
       await clock.advance(1_000);
-      assert.equal(toldBy(await reading), 'n1');
+      assert.equal(toldBy(await result), 'n1');
       return endedMs - startedMs;
     };
     assert.equal(await waitedMs(), 300);

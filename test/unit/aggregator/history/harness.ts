@@ -1,4 +1,4 @@
-import type { Reading } from '../../../../src/aggregator/collector.ts';
+import type { ListResult } from '../../../../src/aggregator/collector.ts';
 import { type HistoryRecorder, recordHistory } from '../../../../src/aggregator/history/historyRecorder.ts';
 import type { HistoryStore } from '../../../../src/aggregator/history/historyStore.ts';
 import { memoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
@@ -19,7 +19,7 @@ export class RecordedFleet {
   readonly clock: FakeClock;
   readonly store: HistoryStore;
   readonly recorder: HistoryRecorder;
-  tasks: Reading = readingOf('tasks', []);
+  tasks: ListResult = readingOf('tasks', []);
   taskReads = 0;
   watchers = 0;
   readonly #changed = new Emitter<FleetDelta>();

@@ -3,7 +3,7 @@ import { type BuildContext, noTraitsKnown } from '../../../../src/aggregator/mod
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundAnswers } from '../../../../src/aggregator/model/clusterParts.ts';
 import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
-import type { TieReading } from '../../../../src/aggregator/model/tieRecords.ts';
+import type { CachedLocalResources } from '../../../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { fleetListNames } from '../../../../src/contract/model/fleetLists.ts';
 import { type ParsedLists, type PveListName, readPveList } from '../../../../src/pve/clusterLists.ts';
@@ -14,7 +14,7 @@ type Row = Record<string, unknown>;
 /** The Proxmox lists of a small cluster that changes randomly between rounds. */
 class World {
   readonly lists: Partial<Record<PveListName, Row[]>>;
-  readonly ties = new Map<number, TieReading>();
+  readonly ties = new Map<number, CachedLocalResources>();
   replicas: ReadonlyMap<number, readonly string[]> | null = null;
   readonly #random: Random;
 
@@ -171,7 +171,7 @@ describe('reused records', () => {
           },
           duplicateOf: null,
           traits: noTraitsKnown,
-          ties: { readings: world.ties, replicas: world.replicas },
+          ties: { entries: world.ties, replicas: world.replicas },
         };
         const anew = buildRecords(parts, context, remembered(records));
         const next = buildRecords(parts, context, records);

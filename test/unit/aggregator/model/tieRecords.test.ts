@@ -70,11 +70,11 @@ describe("a guest's local resources", () => {
   ]);
 
   it('are unknown until its configuration is read', () => {
-    assert.equal(guestTies(102, { readings, replicas: new Map() }, shared), null);
+    assert.equal(guestTies(102, { entries: readings, replicas: new Map() }, shared), null);
   });
 
   it("take each storage's shared flag from the volume or the nodes", () => {
-    assert.deepEqual(guestTies(101, { readings, replicas: null }, shared), {
+    assert.deepEqual(guestTies(101, { entries: readings, replicas: null }, shared), {
       readAtMs: 5,
       storages: [
         { name: 'lun', shared: true, use: 'disk' },
@@ -91,7 +91,7 @@ describe("a guest's local resources", () => {
 
   it('distinguish replication targets, no replication and unknown replication', () => {
     const of = (replicas: ReadonlyMap<number, readonly string[]> | null) =>
-      guestTies(101, { readings, replicas }, shared)?.replicatedTo;
+      guestTies(101, { entries: readings, replicas }, shared)?.replicatedTo;
     assert.deepEqual(of(new Map([[101, ['pve2']]])), ['pve2']);
     assert.deepEqual(of(new Map([[102, ['pve2']]])), []);
     assert.equal(of(null), null);

@@ -4,7 +4,7 @@ import type {
   EndpointAddress,
   FleetCollector,
   ListTiming,
-  Reading,
+  ListResult,
 } from '../../../../src/aggregator/collector.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../../src/base/lifecycle.ts';
@@ -37,11 +37,11 @@ export function fleetError(message: string, change: Partial<FleetError> = {}): F
 
 /** The result of a list: a state, or the rows that Proxmox sends. */
 type Answer =
-  | Exclude<Reading, { state: 'read' }>
+  | Exclude<ListResult, { state: 'read' }>
   | { readonly state: 'read'; readonly rows: readonly RawRow[]; readonly malformed?: number };
 
 export const read = (...rows: RawRow[]): Answer => ({ state: 'read', rows });
-export const failed = (message: string, change: Partial<FleetError> = {}): Reading => ({
+export const failed = (message: string, change: Partial<FleetError> = {}): ListResult => ({
   state: 'failed',
   error: fleetError(message, change),
 });
@@ -75,7 +75,7 @@ export class FakeReader implements ClusterReader {
     return Promise.resolve(this.pveName ?? this.key);
   }
 
-  async read<List extends ClusterList>(list: List): Promise<Reading<List>> {
+  async read<List extends ClusterList>(list: List): Promise<ListResult<List>> {
     this.calls.push(list);
     const answer = (await this.answers[list]) ?? read();
     if (answer.state !== 'read') return answer;

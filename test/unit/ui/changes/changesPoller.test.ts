@@ -128,11 +128,11 @@ describe('ChangesPoller', () => {
       new Promise((resolve) => {
         answer = resolve;
       });
-    const reading = poller.refresh();
+    const poll = poller.refresh();
     const changed = poller.identityChanged('api');
     server.me = () => Promise.reject(new RefusedByServer(401, null, 'This key is revoked.'));
     answer(meWith({ actor: 'mira' }));
-    await Promise.all([reading, changed]);
+    await Promise.all([poll, changed]);
     const snapshot = poller.snapshot('api');
     assert.equal(snapshot?.me, null);
     assert.match(snapshot?.failure ?? '', /revoked/);

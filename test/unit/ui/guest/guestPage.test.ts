@@ -13,7 +13,7 @@ import { predictionMessages } from '../../../../src/ha/prediction/predictionMess
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
-import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
+import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageFacts.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { guestTaskMessages } from '../../../../src/ui/guest/guestTaskMessages.ts';
 import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
@@ -37,7 +37,7 @@ import {
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { only, openModel } from '../support.ts';
 
-const read = (over: Partial<GuestDetail> = {}): GuestReading => ({
+const read = (over: Partial<GuestDetail> = {}): GuestDetailResult => ({
   state: 'read',
   detail: buildDetail(over),
 });
@@ -45,7 +45,7 @@ const read = (over: Partial<GuestDetail> = {}): GuestReading => ({
 function page(
   vmid: number,
   records: Partial<FleetRecords> = buildFleet(),
-  reading: GuestReading = read(),
+  reading: GuestDetailResult = read(),
   atMs = builtAtMs,
 ): GuestPageModel {
   const { model } = openModel({ demo: records });

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { clockText } from '../../../../src/base/clockText.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
-import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
+import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageFacts.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
-import { GuestReadings } from '../../../../src/ui/guest/guestReadings.ts';
+import { GuestDetailCache } from '../../../../src/ui/guest/guestReadings.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
 import { buildDetail, buildError, buildFleet, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -26,7 +26,7 @@ const broken: Partial<GuestDetail> = {
 };
 const laterMs = builtAtMs + 30_000;
 
-function show(reading: GuestReading, timeframe: LoadTimeframe = 'hour') {
+function show(reading: GuestDetailResult, timeframe: LoadTimeframe = 'hour') {
   const { model } = openModel({ server: buildFleet() });
   const { config, tasks, load, guest } = new GuestView(model, 'guest:server.prod/101').build(
     reading,
@@ -44,11 +44,11 @@ const time = /\d\d:\d\d/;
 
 describe("the cache of a guest's details", () => {
   it('keeps a part that later fails, with the time it was loaded', () => {
-    const readings = new GuestReadings();
-    const good = show(readings.read(whole, builtAtMs));
+    const cache = new GuestDetailCache();
+    const good = show(cache.read(whole, builtAtMs));
     assert.deepEqual(good.counts, [true, 1, 2]);
     assert.deepEqual(good.notices, [null, null, null]);
-    const failing = show(readings.read(buildDetail(broken), laterMs));
+    const failing = show(cache.read(buildDetail(broken), laterMs));
     assert.deepEqual(failing.counts, [true, 1, 2]);
     for (const notice of failing.notices)
       assert.match(notice ?? '', messagePattern(guestPageMessages.cachedAt, { time }));
@@ -56,10 +56,10 @@ describe("the cache of a guest's details", () => {
   });
 
   it('keeps all parts and their load times when the request fails', () => {
-    const readings = new GuestReadings();
-    readings.read(whole, builtAtMs);
-    readings.read(buildDetail({ ...broken, config: whole.config, configError: null }), laterMs);
-    const reading = readings.failed(error);
+    const cache = new GuestDetailCache();
+    cache.read(whole, builtAtMs);
+    cache.read(buildDetail({ ...broken, config: whole.config, configError: null }), laterMs);
+    const reading = cache.failed(error);
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
     assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: clockText(laterMs) }));
     assert.ok(reading.state === 'failed');
@@ -67,26 +67,26 @@ describe("the cache of a guest's details", () => {
   });
 
   it('replaces a cached part once it loads again', () => {
-    const readings = new GuestReadings();
-    readings.read(whole, builtAtMs);
-    readings.read(buildDetail(broken), builtAtMs + 10_000);
-    const reported = readings.read(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
+    const cache = new GuestDetailCache();
+    cache.read(whole, builtAtMs);
+    cache.read(buildDetail(broken), builtAtMs + 10_000);
+    const reported = cache.read(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
     assert.deepEqual(show(reported).counts, [true, 0, 1]);
     assert.deepEqual(show(reported).notices, [null, guestPageMessages.noTasks(), null]);
   });
 
   it('does not reuse data from another timeframe or guest', () => {
-    const readings = new GuestReadings();
-    readings.read(whole, builtAtMs);
-    const day = readings.read(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
+    const cache = new GuestDetailCache();
+    cache.read(whole, builtAtMs);
+    const day = cache.read(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
     assert.deepEqual(show(day, 'day').counts, [true, 1, 0]);
-    const other = new GuestReadings();
+    const other = new GuestDetailCache();
     other.read({ ...whole, vmid: 999 }, builtAtMs);
     assert.deepEqual(show(other.read(buildDetail(broken), laterMs)).counts, [false, 0, 0]);
   });
 
   it('is empty before the first response', () => {
-    const reading = new GuestReadings().failed(error);
+    const reading = new GuestDetailCache().failed(error);
     assert.ok(reading.state === 'failed');
     assert.deepEqual([reading.detail, reading.cachedAtMs], [null, {}]);
   });
