@@ -22,11 +22,11 @@ import {
   resolveConfig,
   secretsOf,
 } from './config.ts';
-import { KeyRefusal } from './identity/keyRepository.ts';
+import { KeyChangeError } from './identity/keyRepository.ts';
 import { reportLines } from './netbox/reportLines.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
-import { RegistrationRefusal } from './plugin/registrationRefusal.ts';
+import { RegistrationError } from './plugin/registrationRefusal.ts';
 import { withRegistered } from './plugin/withRegistered.ts';
 import { siteNamesOf } from './serve/access/sameSite.ts';
 import { createJsonLogger, type LogLevel, logLevels } from './serve/jsonLogger.ts';
@@ -116,7 +116,7 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
   try {
     return await withStore(config, config.store, (store) => withRegistered(config, store.plugin, vault));
   } catch (error) {
-    throw error instanceof RegistrationRefusal
+    throw error instanceof RegistrationError
       ? new StartError(`${cliMessages.netboxMissing({ file })} ${error.message}`)
       : error;
   }
@@ -359,7 +359,7 @@ process.stderr.on('error', () => undefined);
 
 main().catch((error: unknown) => {
   const isUsage = error instanceof UsageError;
-  const isExplained = isUsage || error instanceof StartError || error instanceof KeyRefusal;
+  const isExplained = isUsage || error instanceof StartError || error instanceof KeyChangeError;
   const lines =
     error instanceof ConfigError
       ? error.findings.map((finding) => `config: ${finding}`)

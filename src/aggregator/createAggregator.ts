@@ -21,7 +21,7 @@ import type { KeyRing } from './identity/keyRing.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
-import { refuseForeignSites } from './serve/access/sameSite.ts';
+import { rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgements.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
 import { registerClusterRoutes } from './serve/clusterRoutes.ts';
@@ -149,7 +149,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store');
     reply.header('x-content-type-options', 'nosniff');
-    refuseForeignSites(request.headers, siteNames);
+    rejectCrossSiteRequests(request.headers, siteNames);
     // Unknown paths also require a key, so 401 takes precedence over 404.
     if (request.routeOptions.config.keyless === true) return;
     const presented = request.headers[apiKeyHeader];

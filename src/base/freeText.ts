@@ -68,7 +68,7 @@ export function restoreRedacted(sent: string, stored: string | null | undefined)
 }
 
 /** The rejection for a text for which {@link restoreRedacted} returned `null`. */
-export const redactedTextRefusal = {
+export const redactedTextRejection = {
   code: 'text_redacted',
   message: redactionMessages.placeholderOverwritesSecret({ placeholder }),
 } as const;

@@ -8,7 +8,7 @@ import {
 import { routePath } from '../contract/routes.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import { contractCalls, longDeadlineMs, RefusedByServer } from './contractCalls.ts';
+import { contractCalls, longDeadlineMs, ServerRejectionError } from './contractCalls.ts';
 import type { HttpClient, SocketEnd } from './httpClient.ts';
 
 export interface ConsoleListeners {
@@ -60,7 +60,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
         })
         .catch((error: unknown) => {
           // The preceding request succeeded, so the most likely cause is a proxy.
-          throw new RefusedByServer(
+          throw new ServerRejectionError(
             502,
             'websocket_failed',
             clientMessages.webSocketFailed({ reason: toFleetError(error).message }),

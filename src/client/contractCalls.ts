@@ -10,7 +10,7 @@ import type { HttpClient, HttpReply } from './httpClient.ts';
  * The server rejected a request. `reason` is a stable code, or `null` if the server sent none. The message is for
  * display.
  */
-export class RefusedByServer extends Error {
+export class ServerRejectionError extends Error {
   readonly status: number;
   readonly reason: string | null;
 
@@ -37,7 +37,7 @@ interface Call {
 
 /** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
 export function isNotOffered(error: unknown): boolean {
-  if (error instanceof RefusedByServer) return error.status === 404;
+  if (error instanceof ServerRejectionError) return error.status === 404;
   return toFleetError(error).code === 'notOffered';
 }
 
@@ -52,7 +52,7 @@ interface ContractCalls {
 }
 
 /**
- * Returns functions that call one server's routes. They reject with {@link RefusedByServer} if the server rejects the
+ * Returns functions that call one server's routes. They reject with {@link ServerRejectionError} if the server rejects the
  * request, and with `ClientError` if it is unreachable or its response is invalid.
  *
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
@@ -68,7 +68,7 @@ export function contractCalls(client: () => Promise<HttpClient>): ContractCalls 
       deadlineMs: call.deadlineMs ?? shortDeadlineMs,
       ...(call.body === undefined ? {} : { body: JSON.stringify(call.body) }),
     });
-    if (reply.status < 200 || reply.status > 299) throw refusalOf(reply);
+    if (reply.status < 200 || reply.status > 299) throw rejectionOf(reply);
     return reply.body;
   };
   const call = async <Reply extends z.ZodType>(
@@ -103,11 +103,11 @@ export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z
  * Converts an error response to a rejection with a message, or to a `ClientError` for a missing route or a server
  * problem.
  */
-function refusalOf(reply: HttpReply): Error {
+function rejectionOf(reply: HttpReply): Error {
   const { status, body } = reply;
   const said = wordsOf(body);
   if (said !== null && status >= 400 && status !== 401 && status !== 429)
-    return new RefusedByServer(status, said.reason, plainText(said.detail, 600));
+    return new ServerRejectionError(status, said.reason, plainText(said.detail, 600));
   const failure = replyFailure(reply, '');
   return new ClientError(
     failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),

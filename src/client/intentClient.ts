@@ -35,7 +35,7 @@ import type { GuestVerb } from '../contract/operate/guest/guestVerbs.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import { routePath } from '../contract/routes.ts';
-import { contractCalls, longDeadlineMs, parse, RefusedByServer } from './contractCalls.ts';
+import { contractCalls, longDeadlineMs, parse, ServerRejectionError } from './contractCalls.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 
@@ -56,7 +56,7 @@ export interface Page<T> {
 
 /**
  * The client for one aggregator's write API: plans, runs, approvals, settings and the audit log. Promises reject with
- * {@link RefusedByServer} if the server rejects the request, and with `ClientError` if it is unreachable or its
+ * {@link ServerRejectionError} if the server rejects the request, and with `ClientError` if it is unreachable or its
  * response is invalid.
  */
 export interface IntentClient {
@@ -172,7 +172,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       try {
         return await call(intentRoutes.run, { params: { run_uuid: runUuid } });
       } catch (error) {
-        if (error instanceof RefusedByServer && error.reason === 'run_unknown') return null;
+        if (error instanceof ServerRejectionError && error.reason === 'run_unknown') return null;
         throw error;
       }
     },

@@ -112,14 +112,14 @@ export class ReferenceEndpoints {
       const failure = toFleetError(error);
       // An error without an HTTP status is not the endpoint's, unless the server timed out waiting for it.
       const isOfEndpoint = failure.httpStatus !== null || failure.code === 'timeout';
-      if (!isOfEndpoint || refusals.has(failure.code)) throw error;
+      if (!isOfEndpoint || rejectionCodes.has(failure.code)) throw error;
       this.#lost.set(id, ofCluster(failure));
     }
   }
 }
 
 /** Rejections of the key or the client address. Further requests would make them worse. */
-export const refusals: ReadonlySet<FleetErrorCode> = new Set(['unauthorized', 'lockedOut', 'rateLimited']);
+export const rejectionCodes: ReadonlySet<FleetErrorCode> = new Set(['unauthorized', 'lockedOut', 'rateLimited']);
 
 /** The server forwards Proxmox's status, and uses gateway statuses for an endpoint that does not respond. */
 function ofCluster(error: FleetError): FleetError {

@@ -18,7 +18,7 @@ import {
   readStatus,
   readSummary,
 } from './referenceAnswers.ts';
-import { type LostEndpoint, type ReferenceEndpoints, refusals } from './referenceEndpoints.ts';
+import { type LostEndpoint, type ReferenceEndpoints, rejectionCodes } from './referenceEndpoints.ts';
 import { referenceToFleet } from './referenceToFleet.ts';
 
 const deadlineMs = 15_000;
@@ -71,12 +71,12 @@ async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promi
   const first = await readOnce(client, endpoints);
   const failure = failureOf(first.answers);
   if (failure === null) return first;
-  if (refusals.has(failure.code) || failure.code === 'notOffered') throw new ClientError(failure);
+  if (rejectionCodes.has(failure.code) || failure.code === 'notOffered') throw new ClientError(failure);
   try {
     await endpoints.probeAll(client);
   } catch (error) {
     const { code } = toFleetError(error);
-    throw refusals.has(code) ? error : new ClientError(failure);
+    throw rejectionCodes.has(code) ? error : new ClientError(failure);
   }
   if (endpoints.lost.length === 0) throw new ClientError(failure);
   const second = await readOnce(client, endpoints);
@@ -107,8 +107,8 @@ async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Prom
 function failureOf({ summary, status, resources }: ReferenceAnswers): FleetError | null {
   const answers: readonly Answer<unknown>[] = [summary, status, resources];
   const errors = answers.flatMap((answer) => (answer.state === 'failed' ? [answer.error] : []));
-  const refusal = errors.find(({ code }) => refusals.has(code));
-  if (refusal !== undefined) return refusal;
+  const rejection = errors.find(({ code }) => rejectionCodes.has(code));
+  if (rejection !== undefined) return rejection;
   if (answers.some(({ state }) => state === 'read')) return null;
   return errors[0] ?? fleetError('notOffered', clientMessages.noSupportedRoutes());
 }

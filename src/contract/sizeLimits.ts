@@ -30,7 +30,7 @@ export class SizeLimits {
   }
 
   /** Returns whether the schema will reject a field with this name. */
-  refuses(field: string): boolean {
+  rejects(field: string): boolean {
     return this.#isStrict && !this.#fields.has(field);
   }
 

@@ -53,10 +53,10 @@ async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promis
     lines.push(`Proxy-Authorization: Basic ${credential.toString('base64')}`);
   }
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
-  const refusal = refusalIn(await headOf(socket, timeoutMs), proxy.host);
-  if (refusal === null) return socket;
+  const rejection = rejectionIn(await headOf(socket, timeoutMs), proxy.host);
+  if (rejection === null) return socket;
   socket.destroy();
-  return refusal;
+  return rejection;
 }
 
 /**
@@ -80,7 +80,7 @@ function headOf(socket: net.Socket, timeoutMs: number): Promise<string> {
   });
 }
 
-function refusalIn(head: string, proxy: string): string | null {
+function rejectionIn(head: string, proxy: string): string | null {
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status === undefined || !head.includes('\r\n\r\n')) return httpMessages.proxyInvalidResponse({ proxy });
   if (status === '407') return httpMessages.proxyRequiresLogin({ proxy });

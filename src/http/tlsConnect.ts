@@ -27,7 +27,7 @@ export type TlsTrust =
   | { readonly mode: 'notVerified' };
 
 /** The server's certificate was rejected before any data was sent. */
-export class CertificateRefused extends Error {
+export class CertificateRejectedError extends Error {
   readonly reason: 'untrusted' | 'fingerprintMismatch';
   readonly certificate: OfferedCertificate | null;
 
@@ -99,19 +99,19 @@ export function createConnector(
           .then(over)
           .catch((error: Error) => done(error, null));
     };
-    const attempt = (tried: number, refusal: CertificateRefused | null): void => {
+    const attempt = (tried: number, rejection: CertificateRejectedError | null): void => {
       const index = (first + tried) % proofs.length;
       const proof = proofs[index];
       if (proof === undefined || tried === proofs.length) {
         callback(
-          refusal ?? new CertificateRefused('untrusted', httpMessages.certificateUntrusted(), null),
+          rejection ?? new CertificateRejectedError('untrusted', httpMessages.certificateUntrusted(), null),
           null,
         );
         return;
       }
       const context = proof.context();
       if (context === null) {
-        attempt(tried + 1, refusal);
+        attempt(tried + 1, rejection);
         return;
       }
       handshake(context, (...[error, socket]) => {
@@ -130,7 +130,7 @@ export function createConnector(
         const isKnown = hopeless?.fingerprint === fingerprint && performance.now() < hopeless.untilMs;
         if (tried + 1 === proofs.length) hopeless = { fingerprint, untilMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.
-        attempt(isKnown ? proofs.length : tried + 1, refusal ?? why);
+        attempt(isKnown ? proofs.length : tried + 1, rejection ?? why);
       });
     };
     attempt(0, null);
@@ -143,7 +143,7 @@ type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: 
 interface Proof {
   /** Returns the CAs for the handshake, or `null` if there are none of this kind. */
   readonly context: () => tls.SecureContext | null;
-  readonly verify: (socket: tls.TLSSocket) => CertificateRefused | null;
+  readonly verify: (socket: tls.TLSSocket) => CertificateRejectedError | null;
 }
 
 const nodeContext = lazy(() => createClientContext());
@@ -179,12 +179,12 @@ function lazy<T>(make: () => T): () => T {
   };
 }
 
-function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRefused | null {
+function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRejectedError | null {
   // Node returns it only once. Reading the other fields takes a quarter as long as the handshake, so that is done
   // only on a mismatch.
   const certificate = socket.getPeerX509Certificate();
   if (certificate?.fingerprint256 === fingerprint) return null;
-  return new CertificateRefused(
+  return new CertificateRejectedError(
     'fingerprintMismatch',
     httpMessages.fingerprintMismatch(),
     certificate === undefined ? null : certificateFacts(certificate.toLegacyObject()),
@@ -192,17 +192,17 @@ function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRefus
 }
 
 /** The host name is checked last, so a name mismatch implies a valid CA signature. */
-function verifyClusterNode(socket: tls.TLSSocket): CertificateRefused | null {
+function verifyClusterNode(socket: tls.TLSSocket): CertificateRejectedError | null {
   const reason: unknown = socket.authorizationError;
   const code = reason instanceof Error && 'code' in reason ? reason.code : reason;
   return code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? null : verifyAuthorized(socket);
 }
 
-function verifyAuthorized(socket: tls.TLSSocket): CertificateRefused | null {
+function verifyAuthorized(socket: tls.TLSSocket): CertificateRejectedError | null {
   if (socket.authorized) return null;
   const reason: unknown = socket.authorizationError;
   const text = reason instanceof Error ? reason.message : String(reason ?? 'not trusted');
-  return new CertificateRefused(
+  return new CertificateRejectedError(
     'untrusted',
     httpMessages.certificateUntrustedBecause({ reason: text }),
     offeredCertificate(socket),

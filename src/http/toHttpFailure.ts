@@ -3,7 +3,7 @@ import { plainText } from '../base/text.ts';
 import { HttpFailure, type HttpFailureCode } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 import { NoWayThroughProxy } from './proxyTunnel.ts';
-import { CertificateRefused, type TlsTrust } from './tlsConnect.ts';
+import { CertificateRejectedError, type TlsTrust } from './tlsConnect.ts';
 
 /**
  * Converts any socket or library error to an {@link HttpFailure}.
@@ -14,7 +14,7 @@ import { CertificateRefused, type TlsTrust } from './tlsConnect.ts';
 export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust): HttpFailure {
   if (error instanceof HttpFailure) return error;
   const cause = innermost(error);
-  if (cause instanceof CertificateRefused) {
+  if (cause instanceof CertificateRejectedError) {
     const pinned = trust.mode === 'pinned' ? trust.fingerprint : undefined;
     return new HttpFailure(
       cause.reason === 'untrusted' ? 'tlsUntrusted' : 'tlsFingerprintMismatch',
@@ -68,7 +68,7 @@ const systemCodes: Readonly<Record<string, HttpFailureCode>> = {
 /** Returns the root cause of an error. If several addresses were tried, the first one's error is used. */
 function innermost(error: unknown): unknown {
   if (error instanceof AggregateError && error.errors.length > 0) return innermost(error.errors[0]);
-  if (error instanceof Error && error.cause instanceof Error && !(error instanceof CertificateRefused))
+  if (error instanceof Error && error.cause instanceof Error && !(error instanceof CertificateRejectedError))
     return innermost(error.cause);
   return error;
 }

@@ -117,7 +117,7 @@ export class AddressMatching {
     // NetBox's API does not reveal whether it enforces unique addresses, so the write is attempted once.
     return isOnSameOwner || (wasAttempted && !this.#matching.options.adopts(address.key, false))
       ? { state: 'skipped', why }
-      : { state: 'missing', ifRefused: why.text };
+      : { state: 'missing', rejectionRemark: why.text };
   }
 
   /** Whether an address is unassigned, or was assigned by the sync to an interface that no longer has it. */

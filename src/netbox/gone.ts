@@ -74,7 +74,7 @@ export function reportOrphanedDevices(actual: ActualObjects, matching: Matching)
  */
 export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
   const due = orphans.filter(({ isMarked }) => deletes && isMarked);
-  const deleted = due.filter(({ deletion }) => deletion.refusal === null);
+  const deleted = due.filter(({ deletion }) => deletion.rejection === null);
   const changes = orphans.flatMap((guest): Change[] => {
     const common = {
       kind: 'vm',
@@ -127,8 +127,8 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
     releases: deleted.flatMap(({ deletion }) => deletion.releases),
     problems: [
       ...plan.problems,
-      ...due.flatMap(({ cluster, label, deletion: { refusal } }) =>
-        refusal === null ? [] : [{ cluster, label, ...refusal }],
+      ...due.flatMap(({ cluster, label, deletion: { rejection } }) =>
+        rejection === null ? [] : [{ cluster, label, ...rejection }],
       ),
     ],
   };

@@ -14,7 +14,7 @@ export type Match =
   | {
       readonly state: 'missing';
       /** The remark to report instead of a failure if NetBox rejects the new object as a duplicate. */
-      readonly ifRefused?: string;
+      readonly rejectionRemark?: string;
     }
   /** NetBox has a likely match. Nothing is written or derived until a user decides. */
   | { readonly state: 'question'; readonly object: ActualObject; readonly why: string }
@@ -40,7 +40,7 @@ export function isWritable({ state }: Match): boolean {
 
 /** Whether an object will be created and NetBox is expected to accept it. */
 export function isCertainlyNew(match: Match): boolean {
-  return match.state === 'missing' && match.ifRefused === undefined;
+  return match.state === 'missing' && match.rejectionRemark === undefined;
 }
 
 /**

@@ -218,7 +218,7 @@ export class ObjectDiff {
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const now = (identity?.hosts ?? []).filter((host) => {
       const match = this.#matching.of(`ipAddress:${host}@${key}`);
-      return match.state === 'missing' && match.ifRefused !== undefined;
+      return match.state === 'missing' && match.rejectionRemark !== undefined;
     });
     return [...new Set([...before, ...now])].slice(-maxAttempts);
   }

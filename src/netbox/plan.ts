@@ -33,7 +33,7 @@ export interface Change {
   readonly isSweep?: boolean;
   readonly fields: readonly FieldChange[];
   /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
-  readonly ifRefused?: string;
+  readonly rejectionRemark?: string;
   /** Keys of changes without which a removal would lose data. */
   readonly requires?: readonly string[];
 }
@@ -82,7 +82,7 @@ export interface DeletionPreview {
   readonly keeps: readonly { readonly id: number; readonly address: string }[];
   readonly releases: readonly Release[];
   /** The reason why the VM cannot be deleted safely, or `null` if it can. */
-  readonly refusal: Message | null;
+  readonly rejection: Message | null;
 }
 
 /** A primary address field to clear. NetBox does not reassign an address while it is a primary address. */

@@ -112,7 +112,7 @@ class Reconciler {
     // VLAN problems are reported on the affected interfaces.
     if (wanted.kind === 'vlan' && match.state !== 'missing') return;
     if (match.state === 'found') this.#update(this.#resolved(wanted, match.object), match, diff);
-    else if (match.state === 'missing') this.#create(this.#resolved(wanted, null), match.ifRefused, diff);
+    else if (match.state === 'missing') this.#create(this.#resolved(wanted, null), match.rejectionRemark, diff);
     else if (match.state === 'blocked') this.#noteProblem(wanted, match.why);
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: wanted.cluster, label: wanted.label, ...match.why });
@@ -183,21 +183,21 @@ class Reconciler {
     this.#problems.push({ cluster: object.cluster, label: object.label, ...why });
   }
 
-  #create(object: WantedObject, ifRefused: string | undefined, diff: ObjectDiff): void {
+  #create(object: WantedObject, rejectionRemark: string | undefined, diff: ObjectDiff): void {
     const lacking = (kindFacts[object.kind] as KindFacts).needs?.find((field) => {
       const value = object.fields[field]?.value;
       return isRef(value) && !isWritable(this.#matching.of(value.ref));
     });
     if (lacking !== undefined)
       this.#noteProblem(object, netboxFindingMessages.requiredFieldMissing.message({ field: lacking }));
-    else if (ifRefused === undefined)
+    else if (rejectionRemark === undefined)
       this.#changes.push(
         this.#change(object, null, netboxChangeMessages.notInNetBox(), diff.created(object)),
       );
     else
       this.#changes.push({
         ...this.#change(object, null, netboxChangeMessages.duplicateAddress(), diff.created(object)),
-        ifRefused,
+        rejectionRemark,
       });
   }
 

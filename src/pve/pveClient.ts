@@ -77,7 +77,7 @@ const ticketLifeMs = 100 * 60_000;
  * How long to wait before retrying a rejected password. Repeated failures can lock a directory account or get the
  * address banned. Tokens have no such lockout.
  */
-const refusalStandsMs = 10 * 60_000;
+const loginRetryDelayMs = 10 * 60_000;
 
 const maxBodyBytes = 64 * 1_048_576;
 
@@ -99,7 +99,7 @@ export class PveClient implements PveEndpoint {
   readonly #options: PveClientOptions;
   #ticket: Ticket | null = null;
   #login: Promise<Ticket> | null = null;
-  #refusal: { readonly failure: HttpFailure; readonly untilMs: number } | null = null;
+  #loginFailure: { readonly failure: HttpFailure; readonly untilMs: number } | null = null;
 
   constructor(options: PveClientOptions) {
     this.#options = options;
@@ -189,8 +189,8 @@ export class PveClient implements PveEndpoint {
   #currentTicket(credential: Extract<PveCredential, { kind: 'password' }>): Promise<Ticket> {
     if (this.#ticket !== null && this.#ticket.untilMs > this.#options.clock.monotonicMs())
       return Promise.resolve(this.#ticket);
-    const refusal = this.#standingRefusal();
-    if (refusal !== null) return Promise.reject(refusal);
+    const loginFailure = this.#cachedLoginFailure();
+    if (loginFailure !== null) return Promise.reject(loginFailure);
     this.#login ??= this.#logIn(credential).finally(() => {
       this.#login = null;
     });
@@ -213,12 +213,12 @@ export class PveClient implements PveEndpoint {
         ...this.#ticketOf(this.#data(reply)),
         untilMs: this.#options.clock.monotonicMs() + ticketLifeMs,
       };
-      this.#refusal = null;
+      this.#loginFailure = null;
       this.#ticket = ticket;
       return ticket;
     } catch (error) {
       if (error instanceof HttpFailure && error.code === 'unauthorized')
-        this.#refusal = { failure: error, untilMs: this.#options.clock.monotonicMs() + refusalStandsMs };
+        this.#loginFailure = { failure: error, untilMs: this.#options.clock.monotonicMs() + loginRetryDelayMs };
       throw error;
     }
   }
@@ -236,11 +236,11 @@ export class PveClient implements PveEndpoint {
   }
 
   /** Returns the cached login failure with its remaining wait time, or `null` once that has passed. */
-  #standingRefusal(): HttpFailure | null {
-    if (this.#refusal === null) return null;
-    const leftMs = this.#refusal.untilMs - this.#options.clock.monotonicMs();
+  #cachedLoginFailure(): HttpFailure | null {
+    if (this.#loginFailure === null) return null;
+    const leftMs = this.#loginFailure.untilMs - this.#options.clock.monotonicMs();
     if (leftMs <= 0) return null;
-    const { failure } = this.#refusal;
+    const { failure } = this.#loginFailure;
     return new HttpFailure('unauthorized', this.endpoint, failure.message, {
       ...(failure.httpStatus === null ? {} : { httpStatus: failure.httpStatus }),
       retryAfterS: Math.ceil(leftMs / 1000),

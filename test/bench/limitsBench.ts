@@ -35,14 +35,14 @@ export async function measureLimits(): Promise<Figure[]> {
     writeFileSync(config, JSON.stringify({ clusters: [], apiKeys: [{ key: benchKey }], store }));
     const figures: Figure[] = [];
     for (const [what, body] of Object.entries(bodies))
-      figures.push(...(await measureRefusal(config, what, body())));
+      figures.push(...(await measureRejection(config, what, body())));
     return figures;
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-async function measureRefusal(config: string, what: string, body: string): Promise<Figure[]> {
+async function measureRejection(config: string, what: string, body: string): Promise<Figure[]> {
   const server = await startProgram('dist/aggregator.js', ['--config', config, '--port', '0']);
   const peakMb = (): number =>
     Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${server.process.child.pid}/status`, 'utf8'))?.[1]) *

@@ -64,8 +64,8 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
     const writing = watchWrites();
     const first = await update(simulator, netbox);
     const writingMs = writing.stop();
-    const [refused] = first.failed;
-    if (refused !== undefined) throw new Error(`NetBox refused ${refused.object}: ${refused.why}`);
+    const [rejected] = first.failed;
+    if (rejected !== undefined) throw new Error(`NetBox refused ${rejected.object}: ${rejected.why}`);
     const again = await update(simulator, netbox);
     const guest = [...(simulator.world.clusters.get('lab')?.world.guests.values() ?? [])][0];
     if (guest === undefined) throw new Error('the demo has guests');

@@ -227,7 +227,7 @@ describe('intent documents in a real extension host', () => {
       () => now.standing(),
     );
     assert.ok(now.plan);
-    assert.equal(now.refusals()[0]?.code, 'documentErrors');
+    assert.equal(now.blockers()[0]?.code, 'documentErrors');
   });
 
   it('are applied only after writes are turned on', async () => {
@@ -237,7 +237,7 @@ describe('intent documents in a real extension host', () => {
     await change(editor, 'vmid: 150', 'vmid: 161');
     (await parts.intent.load()).documents.sessionOf(editor.document);
     await planNow();
-    const [blocker] = (await session()).refusals();
+    const [blocker] = (await session()).blockers();
     assert.equal(blocker?.code, 'writesDisabled');
     let reported = '';
     await answering(
@@ -263,7 +263,7 @@ describe('intent documents in a real extension host', () => {
         ),
     );
     // Turning on writes also replans the visible document.
-    assert.deepEqual((await session()).refusals(), []);
+    assert.deepEqual((await session()).blockers(), []);
     let question = '';
     await answering(
       'showWarningMessage',

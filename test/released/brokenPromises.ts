@@ -94,9 +94,9 @@ export function brokenPromises(then: readonly string[], now: readonly string[]):
     } else {
       if (was.verb === 'takes' && is.verb === 'needs')
         broken.push(`${was.where} now demands ${was.path}, which could be left out`);
-      const refused = was.types.filter((type) => !isLimit(type) && !fits(type, is.types));
-      if (refused.length > 0)
-        broken.push(`${was.where} no longer takes ${refused.join(' or ')} as ${was.path}`);
+      const rejected = was.types.filter((type) => !isLimit(type) && !fits(type, is.types));
+      if (rejected.length > 0)
+        broken.push(`${was.where} no longer takes ${rejected.join(' or ')} as ${was.path}`);
       for (const limit of narrowedLimits(was.types, is.types))
         broken.push(
           `${was.where} takes ${was.path} with another ${limit}: ${limitOf(was.types, limit)} became ${limitOf(is.types, limit)}`,

@@ -14,7 +14,7 @@ describe('safeguards of the acceptance suite', () => {
   let settings: Settings;
   let pve: Proxmox;
   let lab: Lab;
-  const refusalNaming = (text: string) => (error: unknown) =>
+  const rejectionNaming = (text: string) => (error: unknown) =>
     error instanceof RefusedError && error.message.includes(text);
 
   beforeEach(async () => {
@@ -38,35 +38,35 @@ describe('safeguards of the acceptance suite', () => {
       PROXBOX_TEST_PVE_BACKUP_STORAGE: 'nas',
       PROXBOX_TEST_PVE_CT_TEMPLATE: settings.ctTemplate,
     };
-    assert.throws(() => readSettings(env), refusalNaming('PROXBOX_TEST_PVE_DISPOSABLE'));
+    assert.throws(() => readSettings(env), rejectionNaming('PROXBOX_TEST_PVE_DISPOSABLE'));
     assert.equal(readSettings({ ...env, PROXBOX_TEST_PVE_DISPOSABLE: 'lab' }).nodePower, 'none');
     assert.throws(
       () => readSettings({ ...env, PROXBOX_TEST_PVE_TOKEN: 'only-the-secret' }),
-      (error) => refusalNaming('PROXBOX_TEST_PVE_TOKEN')(error) && !refusalNaming('only-the-secret')(error),
+      (error) => rejectionNaming('PROXBOX_TEST_PVE_TOKEN')(error) && !rejectionNaming('only-the-secret')(error),
     );
   });
 
   it('refuses a cluster other than the confirmed one', async () => {
     await assert.rejects(
       inspectCluster(pve, { ...settings, clusterName: 'other' }),
-      refusalNaming('DISPOSABLE'),
+      rejectionNaming('DISPOSABLE'),
     );
   });
 
   it('refuses to drain the node that it talks to', async () => {
     await assert.rejects(
       inspectCluster(pve, { ...settings, drainNode: 'pve1' }),
-      refusalNaming('DRAIN_NODE'),
+      rejectionNaming('DRAIN_NODE'),
     );
   });
 
   it('refuses a VMID range that a guest or a backup uses', async () => {
     await checkUnused(pve, settings, lab.layout);
     const vm = await lab.createVm('pve1');
-    await assert.rejects(checkUnused(pve, settings, lab.layout), refusalNaming(String(vm.vmid)));
+    await assert.rejects(checkUnused(pve, settings, lab.layout), rejectionNaming(String(vm.vmid)));
     await pve.write('POST', '/nodes/pve1/vzdump', { vmid: vm.vmid, storage: settings.backupStorage });
     await vm.write('DELETE', '');
-    await assert.rejects(checkUnused(pve, settings, lab.layout), refusalNaming(String(vm.vmid)));
+    await assert.rejects(checkUnused(pve, settings, lab.layout), rejectionNaming(String(vm.vmid)));
   });
 
   it('sends no operation for a guest that it did not create', async () => {

@@ -289,9 +289,9 @@ describe('consoles of guests and nodes', () => {
     const answers = await Promise.all(
       Array.from({ length: maxConsolesPerKey + 5 }, () => open({ vmid: container })),
     );
-    const refused = answers.filter(({ status }) => status === 503);
-    assert.ok(refused.length >= 5, `${refused.length} refused`);
-    assert.equal(refused[0]?.body.reason, 'too_many_consoles');
+    const rejected = answers.filter(({ status }) => status === 503);
+    assert.ok(rejected.length >= 5, `${rejected.length} refused`);
+    assert.equal(rejected[0]?.body.reason, 'too_many_consoles');
     const sockets = answers.flatMap(({ status, body }) => (status === 200 ? [join(body.console_id)] : []));
     await Promise.all(sockets.map((socket) => once(socket, 'open')));
     await Promise.all(

@@ -63,7 +63,7 @@ describe('the result of an operation', () => {
     assert.ok(item);
     return item;
   };
-  const refusalOf = async (step: object) => {
+  const rejectionOf = async (step: object) => {
     const before = writes();
     const { status, reason, message } = await only(step);
     assert.deepEqual([status, writes()], ['failed', before], String(message));
@@ -124,8 +124,8 @@ describe('the result of an operation', () => {
     const item = await only({ verb: 'start', vmid });
     assert.equal(item.status, 'failed');
     assert.match(item.message ?? '', /missing\.iso/);
-    assert.equal(await refusalOf({ verb: 'start', vmid }), 'ha_error');
-    assert.equal(await refusalOf({ verb: 'migrate', vmid, options: { target: 'px-02' } }), 'ha_error');
+    assert.equal(await rejectionOf({ verb: 'start', vmid }), 'ha_error');
+    assert.equal(await rejectionOf({ verb: 'migrate', vmid, options: { target: 'px-02' } }), 'ha_error');
   });
 
   it('fails with the cause when a VM does not come back from a reboot', async () => {
@@ -178,7 +178,7 @@ describe('the result of an operation', () => {
   describe('is a rejection, with nothing sent,', () => {
     it('for a clone of a running container', async () => {
       const step = { verb: 'clone', vmid: guest({ type: 'lxc' }).vmid, options: { name: 'copy' } };
-      assert.equal(await refusalOf(step), 'guest_running');
+      assert.equal(await rejectionOf(step), 'guest_running');
     });
 
     it('for a reserved snapshot name', async () => {
@@ -187,7 +187,7 @@ describe('the result of an operation', () => {
         ['lxc', 'vzdump'],
       ])
         assert.equal(
-          await refusalOf({ verb: 'snapshot', vmid: guest({ type }).vmid, options: { name } }),
+          await rejectionOf({ verb: 'snapshot', vmid: guest({ type }).vmid, options: { name } }),
           'name_reserved',
         );
     });
@@ -196,9 +196,9 @@ describe('the result of an operation', () => {
       const [owner, user] = [guest(), guest()];
       user.config.set('scsi1', owner.config.get('scsi0') ?? '');
       const step = { verb: 'move_disk', vmid: user.vmid, options: { disk: 'scsi1', storage: 'local-zfs' } };
-      assert.equal(await refusalOf(step), 'disk_shared');
+      assert.equal(await rejectionOf(step), 'disk_shared');
       const options = { ...step.options, disk: 'scsi0' };
-      assert.equal(await refusalOf({ ...step, vmid: owner.vmid, options }), 'disk_shared');
+      assert.equal(await rejectionOf({ ...step, vmid: owner.vmid, options }), 'disk_shared');
     });
 
     it('for an HA guest while HA is frozen', async () => {
@@ -209,7 +209,7 @@ describe('the result of an operation', () => {
         { verb: 'stop' },
         { verb: 'migrate', options: { target: 'px-02' } },
       ])
-        assert.equal(await refusalOf({ ...step, vmid }), 'ha_disarmed');
+        assert.equal(await rejectionOf({ ...step, vmid }), 'ha_disarmed');
       assert.equal((await only({ verb: 'shutdown', vmid: guest().vmid })).status, 'succeeded');
       await only({ verb: 'arm_ha' });
     });
@@ -226,7 +226,7 @@ describe('the result of an operation', () => {
           { verb: 'add_to_ha', vmid },
           { verb: 'reboot_node', node: 'px-02' },
         ])
-          assert.equal(await refusalOf(step), 'token_lacks_privilege', step.verb);
+          assert.equal(await rejectionOf(step), 'token_lacks_privilege', step.verb);
       } finally {
         await admin('/tokens', { action: 'set', id, secret });
       }
@@ -236,7 +236,7 @@ describe('the result of an operation', () => {
       const { vmid } = guest({ node: 'px-05' });
       await admin('/nodes/px-05/power', { on: false });
       await until(() => world().nodes.get('px-05')?.member === false);
-      assert.equal(await refusalOf({ verb: 'start', vmid }), 'node_offline');
+      assert.equal(await rejectionOf({ verb: 'start', vmid }), 'node_offline');
     });
   });
 });

@@ -117,6 +117,6 @@ export class BranchSetting {
 }
 
 /** Returns the status and reason code of a rejection. */
-export function refusalOf({ status, body }: PluginReply): [number, unknown] {
+export function rejectionOf({ status, body }: PluginReply): [number, unknown] {
   return [status, (body as Row).reason];
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { eventually } from './harness.ts';
-import { BranchSetting, refusalOf } from './pluginBranchHarness.ts';
+import { BranchSetting, rejectionOf } from './pluginBranchHarness.ts';
 
 describe('a NetBox branch that is applied to Proxmox', () => {
   let world: BranchSetting;
@@ -165,7 +165,7 @@ describe('a NetBox branch that is applied to Proxmox', () => {
       ...target,
       node: 'pve1',
     });
-    assert.deepEqual(refusalOf(elsewhere), [409, 'guest_missing']);
+    assert.deepEqual(rejectionOf(elsewhere), [409, 'guest_missing']);
     await world.plugin.call('PUT', '/intent/tag-pending-deletion', target);
     assert.deepEqual([isTagged(), (await requests())[0]?.state], [true, 'pending']);
     await world.plugin.call('PUT', '/intent/untag-pending-deletion', target);

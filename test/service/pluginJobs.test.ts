@@ -250,12 +250,12 @@ describe("a plugin job that appears in NetBox's job list", function () {
         listJob(netbox, { sync_types: 'devices' });
       },
     ],
-    ...['/core/jobs/', '/plugins/proxbox/settings/'].map((refused): [string, () => void] => [
-      `the token cannot view ${refused}`,
+    ...['/core/jobs/', '/plugins/proxbox/settings/'].map((rejected): [string, () => void] => [
+      `the token cannot view ${rejected}`,
       () => {
         listJob(netbox);
         standIn.interfere = ({ path }) =>
-          path === refused ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
+          path === rejected ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
       },
     ]),
   ];

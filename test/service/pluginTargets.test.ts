@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { vmsPath } from '../support/plugin/branchStandIn.ts';
-import { BranchSetting, endpointsPath, refusalOf } from './pluginBranchHarness.ts';
+import { BranchSetting, endpointsPath, rejectionOf } from './pluginBranchHarness.ts';
 
 describe('the target guest of a change from NetBox', () => {
   let world: BranchSetting;
@@ -42,7 +42,7 @@ describe('the target guest of a change from NetBox', () => {
     assert.deepEqual(notes(), ['for lab', 'for edge']);
 
     await world.allowWrites({ lab: false });
-    assert.deepEqual(refusalOf(await world.send(edit(web, 'again'))), [403, 'endpoint_writes_disabled']);
+    assert.deepEqual(rejectionOf(await world.send(edit(web, 'again'))), [403, 'endpoint_writes_disabled']);
     const mixed = await world.apply(edit(web, 'again'), edit(camera, 'again'));
     assert.deepEqual(
       mixed.map(({ status }) => status),
@@ -54,15 +54,15 @@ describe('the target guest of a change from NetBox', () => {
   it('is not changed while its own endpoint forbids writes in NetBox, or is disabled', async () => {
     const before = both();
     await world.netbox.change(endpointsPath, world.endpoints.lab, { allow_writes: false });
-    assert.deepEqual(refusalOf(await world.send(edit(web, 'no'))), [403, 'endpoint_writes_disabled']);
+    assert.deepEqual(rejectionOf(await world.send(edit(web, 'no'))), [403, 'endpoint_writes_disabled']);
     assert.equal((await world.plan()).verdicts[0]?.reason, 'endpoint_writes_disabled');
     const button = await world.plugin.call(
       'POST',
       `/proxmox/qemu/101/stop?endpoint_id=${world.endpoints.lab}`,
     );
-    assert.deepEqual(refusalOf(button), [403, 'endpoint_writes_disabled']);
+    assert.deepEqual(rejectionOf(button), [403, 'endpoint_writes_disabled']);
     await world.plugin.call('PUT', `/proxmox/endpoints/${world.endpoints.lab}`, { enabled: false });
-    assert.deepEqual(refusalOf(await world.send(edit(web, 'no'))), [403, 'endpoint_not_found']);
+    assert.deepEqual(rejectionOf(await world.send(edit(web, 'no'))), [403, 'endpoint_not_found']);
     assert.deepEqual(both(), before);
   });
 
@@ -70,41 +70,41 @@ describe('the target guest of a change from NetBox', () => {
     const { vcpus, memory, tags } = world.netbox.standIn?.tables.get(vmsPath, web) ?? assert.fail();
     await world.netbox.change(vmsPath, camera, { name: 'web-1', vcpus, memory, tags, description: 'same' });
     const diff = edit(web, 'same');
-    assert.deepEqual(refusalOf(await world.send(diff)), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(diff)), [409, 'guest_ambiguous']);
     world.branch.merge();
     await world.apply(diff);
     assert.equal(notes()[0], 'same');
     assert.equal(world.config('edge', 101).name, 'camera-nvr');
-    assert.deepEqual(refusalOf(await world.send(edit(camera, 'same'))), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(edit(camera, 'same'))), [409, 'guest_ambiguous']);
   });
 
   it('is rejected if the VM moved to another cluster in NetBox, or its VMID now belongs to another guest', async () => {
     const { cluster } = world.netbox.standIn?.tables.get(vmsPath, camera) ?? assert.fail();
     world.branch.update(vmsPath, web, { cluster, device: null, site: null });
-    assert.deepEqual(refusalOf(await world.send(edit(web, 'moved'))), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(edit(web, 'moved'))), [409, 'guest_ambiguous']);
     world.guests('edge').get(101)?.config.set('name', 'payroll');
-    assert.deepEqual(refusalOf(await world.send(edit(camera, 'reused'))), [409, 'guest_replaced']);
+    assert.deepEqual(rejectionOf(await world.send(edit(camera, 'reused'))), [409, 'guest_replaced']);
     assert.equal(world.config('edge', 101).name, 'payroll');
     const db = await world.vm('db-01');
     world.guests('lab').get(103)?.config.set('smbios1', 'uuid=11111111-2222-3333-4444-555555555555');
-    assert.deepEqual(refusalOf(await world.send(edit(db, 'recreated'))), [409, 'guest_replaced']);
+    assert.deepEqual(rejectionOf(await world.send(edit(db, 'recreated'))), [409, 'guest_replaced']);
   });
 
   it('must be the only possible match if NetBox cannot be read', async () => {
     const [twin, single] = [edit(web, 'twin'), edit(await world.vm('ci-runner-1'), 'single')];
     const before = both();
     world.branch.forbidden.add('/');
-    assert.deepEqual(refusalOf(await world.send(twin)), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(twin)), [409, 'guest_ambiguous']);
     const button = await world.plugin.call(
       'POST',
       `/proxmox/qemu/101/stop?endpoint_id=${world.endpoints.edge}`,
     );
-    assert.deepEqual(refusalOf(button), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(button), [409, 'guest_ambiguous']);
     assert.equal((await world.apply(single))[0]?.status, 'succeeded');
     assert.match(String(world.config('lab', 110).description), /^single/);
     // With lab's guest gone, edge is the only cluster that has VMID 101.
     world.guests('lab').delete(101);
-    assert.deepEqual(refusalOf(await world.send(twin)), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(twin)), [409, 'guest_ambiguous']);
     assert.deepEqual(world.config('edge', 101), before[1]);
   });
 
@@ -115,7 +115,7 @@ describe('the target guest of a change from NetBox', () => {
     assert.equal(status, 200, JSON.stringify(body));
     assert.match(String((body as Record<string, unknown>).proxmox_task_upid), /^UPID:edge-01:/);
     await world.netbox.remove(vmsPath, camera);
-    assert.deepEqual(refusalOf(await press(101)), [404, 'vm_not_found_in_cluster']);
+    assert.deepEqual(rejectionOf(await press(101)), [404, 'vm_not_found_in_cluster']);
   });
 
   it("must match the copy in NetBox's deletion request", async () => {
@@ -125,9 +125,9 @@ describe('the target guest of a change from NetBox', () => {
     world.branch.deletionRequests.push(request);
     const execute = () => world.plugin.call('POST', '/intent/deletion-requests/31/execute', target);
     world.guests('lab').get(101)?.config.set('name', 'payroll');
-    assert.deepEqual(refusalOf(await execute()), [409, 'guest_replaced']);
+    assert.deepEqual(rejectionOf(await execute()), [409, 'guest_replaced']);
     world.guests('lab').get(101)?.config.set('name', 'web-1');
     await world.netbox.change(endpointsPath, world.endpoints.lab, { allow_writes: false });
-    assert.deepEqual(refusalOf(await execute()), [403, 'endpoint_writes_disabled']);
+    assert.deepEqual(rejectionOf(await execute()), [403, 'endpoint_writes_disabled']);
   });
 });

@@ -174,9 +174,9 @@ describe('simulated API over HTTPS', () => {
         await admin('/clusters/prod/tokens', { action: 'set', id: 'root@pam!narrow', permissions })
       ).json() as unknown as { token: string };
       const headers = { authorization: `PVEAPIToken=${made.token}` };
-      const refused = await getAs('prod', '/cluster/ha/status/current', headers);
-      assert.deepEqual([refused.status, refused.reason], [403, 'Permission check failed (/, Sys.Audit)']);
-      assert.equal(refused.json().message, 'Permission check failed (/, Sys.Audit)\n');
+      const rejected = await getAs('prod', '/cluster/ha/status/current', headers);
+      assert.deepEqual([rejected.status, rejected.reason], [403, 'Permission check failed (/, Sys.Audit)']);
+      assert.equal(rejected.json().message, 'Permission check failed (/, Sys.Audit)\n');
       const rows = (await getAs('prod', '/cluster/resources', headers)).rows();
       assert.deepEqual(
         rows.filter((row) => row.vmid !== undefined).map((row) => row.vmid),
@@ -335,9 +335,9 @@ describe('simulated API over HTTPS', () => {
     assert.deepEqual(await types('?type=node'), ['node']);
     assert.deepEqual(await types('?type=storage'), ['storage']);
     assert.deepEqual((await types('')).sort(), ['lxc', 'network', 'node', 'pool', 'qemu', 'storage']);
-    const refused = await get('prod', '/cluster/resources?type=foo');
-    assert.equal(refused.status, 400);
-    assert.deepEqual(refused.json().errors, {
+    const rejected = await get('prod', '/cluster/resources?type=foo');
+    assert.equal(rejected.status, 400);
+    assert.deepEqual(rejected.json().errors, {
       type: "value 'foo' does not have a value in the enumeration 'vm, storage, node, sdn'",
     });
   });
@@ -488,7 +488,7 @@ describe('simulated API over HTTPS', () => {
     assert.deepEqual([timedOut.status, timedOut.reason], [595, 'Connection timed out']);
     const minority = (await get('prod', '/cluster/ha/status/current', 1)).rows();
     assert.equal(minority[0]?.quorate, 0);
-    const refused = await call(
+    const rejected = await call(
       `${clusterOf('prod').endpoints[1]?.url}/api2/json/cluster/ha/resources/vm:1010`,
       {
         method: 'PUT',
@@ -496,7 +496,7 @@ describe('simulated API over HTTPS', () => {
       },
     );
     assert.deepEqual(
-      [refused.status, refused.reason],
+      [rejected.status, rejected.reason],
       [500, "update resources config failed: cfs-lock 'domain-ha' error: no quorum!"],
     );
     await admin('/clusters/prod/nodes/px-02/partition', { isolated: false });

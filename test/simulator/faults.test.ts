@@ -85,8 +85,8 @@ describe('simulated faults over real sockets', () => {
     const failed = await get();
     assert.deepEqual([failed.status, failed.reason], [500, 'got timeout']);
     await fault('401');
-    const refused = await get();
-    assert.deepEqual([refused.status, refused.reason, refused.body], [401, 'Authentication failed!', '']);
+    const rejected = await get();
+    assert.deepEqual([rejected.status, rejected.reason, rejected.body], [401, 'Authentication failed!', '']);
   });
 
   it('brokenJson: complete answer, broken content', async () => {

@@ -17,7 +17,7 @@ describe('simulated guests are changed', () => {
     const after = await pve.row(`${scratch}/config`);
     assert.deepEqual([after.cores, after.tags], [6, 'a;b']);
     assert.notEqual(after.digest, digest);
-    assert.deepEqual(await pve.refusal('PUT', `${scratch}/config`, { cores: 8, digest }), [
+    assert.deepEqual(await pve.rejection('PUT', `${scratch}/config`, { cores: 8, digest }), [
       500,
       'checksum mismatch (file change by other user?)',
     ]);
@@ -26,7 +26,7 @@ describe('simulated guests are changed', () => {
     assert.equal((await pve.row(`${scratch}/config`)).tags, undefined);
     const tools = await pve.row('/nodes/pve3/lxc/250/config');
     assert.deepEqual(
-      await pve.refusal('PUT', '/nodes/pve3/lxc/250/config', { memory: 1024, digest: 'f'.repeat(40) }),
+      await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { memory: 1024, digest: 'f'.repeat(40) }),
       [500, 'detected modified configuration - file changed by other user? Try again.'],
     );
     await pve.accepted('PUT', '/nodes/pve3/lxc/250/config', { memory: 1024, digest: String(tools.digest) });
@@ -89,16 +89,16 @@ describe('simulated guests are changed', () => {
 
   it('protection and locks hold', async () => {
     await pve.accepted('PUT', `${scratch}/config`, { protection: 1 });
-    assert.deepEqual(await pve.refusal('DELETE', scratch), [
+    assert.deepEqual(await pve.rejection('DELETE', scratch), [
       500,
       "can't remove VM 150 - protection mode enabled",
     ]);
     await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 320, full: 1 });
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/320/config', { cores: 2 }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/320/config', { cores: 2 }), [
       500,
       'VM is locked (clone)',
     ]);
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve1/qemu/320/clone', { newid: 321 }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve1/qemu/320/clone', { newid: 321 }), [
       500,
       'VM is locked (clone)',
     ]);
@@ -110,13 +110,13 @@ describe('simulated guests are changed', () => {
       "you can't start a vm if it's a template",
     );
     assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/status/start'), 'VM 110 already running');
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve3/lxc/250/status/start'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/status/start'), [
       500,
       'CT 250 already running',
     ]);
     assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/reboot'), 'OK');
     assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/stop'), 'OK');
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve3/lxc/250/status/stop'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/status/stop'), [
       500,
       'CT 250 not running',
     ]);
@@ -144,12 +144,12 @@ describe('simulated guests are changed', () => {
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0;net0');
     await pve.accepted('PUT', `${scratch}/config`, { delete: 'net0' });
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0');
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve3/lxc/250/config', { delete: 'rootfs' }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { delete: 'rootfs' }), [
       500,
       "unable to delete required option 'rootfs'",
     ]);
     await pve.accepted('PUT', '/nodes/pve3/lxc/250/config', { protection: 1 });
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve3/lxc/250/config', { mp0: 'nas:1,mp=/data' }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { mp0: 'nas:1,mp=/data' }), [
       500,
       "can't update CT 250 drive 'mp0' - protection mode enabled",
     ]);
@@ -157,7 +157,7 @@ describe('simulated guests are changed', () => {
 
   it('a token may not look over a lock, root may', async () => {
     await pve.admin('/guests/150/lock', { lock: 'backup' });
-    assert.deepEqual(await pve.refusal('PUT', `${scratch}/config`, { cores: 1, skiplock: 1 }), [
+    assert.deepEqual(await pve.rejection('PUT', `${scratch}/config`, { cores: 1, skiplock: 1 }), [
       400,
       'Parameter verification failed.',
       { skiplock: 'Only root may use this option.' },
@@ -179,7 +179,7 @@ describe('simulated guests are changed', () => {
       permissions: [{ path: '/vms', privileges: ['VM.Audit', 'VM.Config.Options'] }],
     });
     pve.headers = { authorization: `PVEAPIToken=${(made.json() as unknown as { token: string }).token}` };
-    assert.deepEqual(await pve.refusal('GET', `${taskPath(upid)}/status`), [
+    assert.deepEqual(await pve.rejection('GET', `${taskPath(upid)}/status`), [
       403,
       'Permission check failed (/nodes/pve1, Sys.Audit)',
     ]);

@@ -102,7 +102,7 @@ describe('simulated guests come and go', () => {
   });
 
   it('a guest is destroyed with its volumes, and with purge leaves HA', async () => {
-    assert.deepEqual(await pve.refusal('DELETE', '/nodes/pve2/qemu/105'), [
+    assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/qemu/105'), [
       500,
       'unable to remove VM 105 - used in HA resources and purge parameter not set.',
     ]);
@@ -115,7 +115,7 @@ describe('simulated guests come and go', () => {
       false,
     );
     assert.ok((await pve.taskLog(upid)).includes('NOTE: removed VM 105 from HA resource configuration.'));
-    assert.deepEqual(await pve.refusal('GET', '/nodes/pve2/qemu/105/config'), [
+    assert.deepEqual(await pve.rejection('GET', '/nodes/pve2/qemu/105/config'), [
       500,
       "Configuration file 'nodes/pve2/qemu-server/105.conf' does not exist",
     ]);
@@ -123,11 +123,11 @@ describe('simulated guests come and go', () => {
   });
 
   it('running guests are not destroyed', async () => {
-    assert.deepEqual(await pve.refusal('DELETE', '/nodes/pve2/qemu/110'), [
+    assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/qemu/110'), [
       500,
       'VM 110 is running - destroy failed',
     ]);
-    assert.deepEqual(await pve.refusal('DELETE', '/nodes/pve3/lxc/250', { purge: 1 }), [
+    assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve3/lxc/250', { purge: 1 }), [
       500,
       'unable to destroy CT 250 - container is running',
     ]);
@@ -155,14 +155,14 @@ describe('simulated guests come and go', () => {
     const then = await pve.row(`${path}/config?snapshot=before-upgrade`);
     assert.notEqual(then.tags, 'later');
     assert.deepEqual([copy.tags, copy.parent], [then.tags, undefined]);
-    assert.deepEqual(await pve.refusal('POST', `${path}/clone`, { newid: 352, snapname: 'never' }), [
+    assert.deepEqual(await pve.rejection('POST', `${path}/clone`, { newid: 352, snapname: 'never' }), [
       500,
       "snapshot 'never' does not exist",
     ]);
   });
 
   it('a stopped container is copied whole; its source is locked meanwhile', async () => {
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, full: 1 }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, full: 1 }), [
       500,
       'Cannot do full clones on a running container without snapshots',
     ]);
@@ -235,7 +235,7 @@ describe('simulated guests come and go', () => {
       [disk?.volid, disk?.content, disk?.format, disk?.size],
       ['nas:201/vm-201-disk-0.raw', 'rootdir', 'raw', 8 * 1024 ** 3],
     );
-    assert.deepEqual(await pve.refusal('GET', '/nodes/pve1/storage/attic/content'), [
+    assert.deepEqual(await pve.rejection('GET', '/nodes/pve1/storage/attic/content'), [
       400,
       'Parameter verification failed.',
       { storage: 'No such storage.' },

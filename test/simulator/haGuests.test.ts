@@ -23,7 +23,7 @@ describe('simulated calls for HA-managed guests', () => {
   afterEach(() => pve.close());
 
   it('refuses overrule-shutdown', async () => {
-    const [status, , errors] = await pve.refusal('POST', `${guest}/status/stop`, { 'overrule-shutdown': 1 });
+    const [status, , errors] = await pve.rejection('POST', `${guest}/status/stop`, { 'overrule-shutdown': 1 });
     assert.deepEqual([status, errors], [400, { 'overrule-shutdown': 'Not applicable for HA resources.' }]);
   });
 
@@ -81,7 +81,7 @@ describe('simulated calls for HA-managed guests', () => {
     const rule = { type: 'node-affinity', resources: `vm:${vmid}`, nodes: node, comment: ' Zähler ' };
     await pve.accepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
     assert.equal((await pve.row('/cluster/ha/rules/pin')).comment, 'Z\ufffdhler');
-    assert.equal((await pve.refusal('PUT', '/cluster/ha/rules/pin', { ...rule, comment: '5 €' }))[0], 500);
+    assert.equal((await pve.rejection('PUT', '/cluster/ha/rules/pin', { ...rule, comment: '5 €' }))[0], 500);
   });
 
   it("trims a resource's comment and damages it only beyond Latin-1", async () => {

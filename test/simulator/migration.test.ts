@@ -16,7 +16,7 @@ describe('simulated migrations', () => {
     await pve.seconds(5);
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', 'migrate']);
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve2/qemu/110/migrate', wish), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve2/qemu/110/migrate', wish), [
       500,
       'VM is locked (migrate)',
     ]);
@@ -24,7 +24,7 @@ describe('simulated migrations', () => {
     const after = await pve.row('/nodes/pve1/qemu/110/status/current');
     assert.deepEqual([after.status, after.lock], ['running', undefined]);
     assert.equal((await pve.rows('/nodes/pve1/storage/local-zfs/content?vmid=110')).length, 1);
-    assert.deepEqual(await pve.refusal('GET', '/nodes/pve2/qemu/110/status/current'), [
+    assert.deepEqual(await pve.rejection('GET', '/nodes/pve2/qemu/110/status/current'), [
       500,
       "Configuration file 'nodes/pve2/qemu-server/110.conf' does not exist",
     ]);
@@ -87,7 +87,7 @@ describe('simulated migrations', () => {
   });
 
   it('a container is stopped, moved and started again', async () => {
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve3/lxc/250/migrate', { target: 'pve1' }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/migrate', { target: 'pve1' }), [
       500,
       "can't migrate running container without --online or --restart",
     ]);

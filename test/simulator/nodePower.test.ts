@@ -12,7 +12,7 @@ describe('simulated nodes go down and come back', () => {
     (await pve.rows('/nodes')).find((row) => row.node === node)?.status;
 
   it('a node shuts down in its time and is woken by another', async () => {
-    assert.deepEqual(await pve.refusal('POST', '/nodes/px-04/status', { command: 'sleep' }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/px-04/status', { command: 'sleep' }), [
       400,
       'Parameter verification failed.',
       { command: "value 'sleep' does not have a value in the enumeration 'reboot, shutdown'" },
@@ -28,11 +28,11 @@ describe('simulated nodes go down and come back', () => {
 
   it('a node is woken only where its address is known, and never by itself', async () => {
     await pve.admin('/nodes/px-05/power', { on: false });
-    assert.deepEqual(await pve.refusal('POST', '/nodes/px-05/wakeonlan'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/px-05/wakeonlan'), [
       500,
       "No wake on LAN MAC address defined for 'px-05'!",
     ]);
-    assert.deepEqual(await pve.refusal('POST', '/nodes/px-01/wakeonlan'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/px-01/wakeonlan'), [
       500,
       "'px-01' is local node, cannot wake my self!",
     ]);
@@ -45,7 +45,7 @@ describe('simulated nodes go down and come back', () => {
     await pve.seconds(30);
     assert.equal(await armed(), 'disarmed');
     assert.match(String(await pve.accepted('POST', '/nodes/px-01/qemu/1001/status/stop')), /:qmstop:/);
-    assert.deepEqual(await pve.refusal('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-04' }), [
+    assert.deepEqual(await pve.rejection('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-04' }), [
       500,
       "resource 'vm:1001' is not HA managed",
     ]);

@@ -54,7 +54,7 @@ describe('simulated writes go wrong on demand', () => {
 
   it('a call is answered with an error although its task goes on, which is listed only once it has ended', async () => {
     await pve.admin('/tasks/fault', { kind: 'unlisted', type: 'qmdestroy', times: 1 });
-    const refused = pve.refusal('DELETE', '/nodes/pve1/qemu/150');
+    const rejected = pve.rejection('DELETE', '/nodes/pve1/qemu/150');
     while (pve.simulator.requests.get('lab')?.counts.total !== 1) await pve.seconds(0);
     const listed = (source: string) =>
       pve.rows(`/nodes/pve1/tasks?vmid=150&typefilter=qmdestroy&source=${source}`);
@@ -64,7 +64,7 @@ describe('simulated writes go wrong on demand', () => {
     assert.equal((await pve.taskStatus(upid)).status, 'running');
     assert.equal(await pve.endOf(upid), 'OK');
     await pve.seconds(10);
-    assert.deepEqual((await refused).slice(0, 2), [
+    assert.deepEqual((await rejected).slice(0, 2), [
       500,
       "can't lock file '/var/log/pve/tasks/.active.lock' - got timeout",
     ]);
@@ -76,7 +76,7 @@ describe('simulated writes go wrong on demand', () => {
     const change = { description: 'new card', net0: 'virtio,bridge=vmbr1' };
     const machine = '/nodes/pve2/qemu/110/config';
     const before = await pve.row(machine);
-    assert.deepEqual(await pve.refusal('PUT', machine, change), [
+    assert.deepEqual(await pve.rejection('PUT', machine, change), [
       400,
       'Parameter verification failed.',
       { net0: 'hotplug problem - still busy in guest?\n' },
@@ -87,14 +87,14 @@ describe('simulated writes go wrong on demand', () => {
     const container = '/nodes/pve3/lxc/250/config';
     const { digest } = await pve.row(container);
     const card = { description: 'new card', net0: 'name=eth0,bridge=vmbr1' };
-    assert.equal((await pve.refusal('PUT', container, card))[0], 400);
+    assert.equal((await pve.rejection('PUT', container, card))[0], 400);
     assert.equal((await pve.row(container)).digest, digest);
   });
 
   it('a disk that cannot be made ends a change in the middle: what was written before it waits', async () => {
     await pve.admin('/storages/local-zfs/room', { freeBytes: 0 });
     const path = '/nodes/pve1/qemu/150/config';
-    const [status] = await pve.refusal('PUT', path, { cores: 7, scsi3: 'local-zfs:4', name: 'other' });
+    const [status] = await pve.rejection('PUT', path, { cores: 7, scsi3: 'local-zfs:4', name: 'other' });
     assert.equal(status, 500);
     const [now, next] = [await pve.row(`${path}?current=1`), await pve.row(path)];
     assert.notEqual(now.cores, 7);

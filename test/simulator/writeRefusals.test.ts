@@ -62,19 +62,19 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
   ];
   for (const [what, fields, errors] of wrong) {
     it(`${what}: 400 with the reason by field`, async () => {
-      assert.deepEqual(await pve.refusal('POST', create, fields), [400, verification, errors]);
+      assert.deepEqual(await pve.rejection('POST', create, fields), [400, verification, errors]);
       assert.equal(await pve.guest(400), undefined);
     });
   }
 
   it('what exists, and what does not', async () => {
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 201 }), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 201 }), [
       500,
       "unable to create VM 201 - CT 201 already exists on node 'pve2'",
     ]);
     const ostemplate = 'local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst';
     assert.deepEqual(
-      await pve.refusal('POST', '/nodes/pve1/lxc', {
+      await pve.rejection('POST', '/nodes/pve1/lxc', {
         vmid: 101,
         ostemplate,
         storage: 'nas',
@@ -82,41 +82,41 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
       }),
       [500, "VM 101 already exists on node 'pve1'"],
     );
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 400, scsi0: 'attic:8' }), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 400, scsi0: 'attic:8' }), [
       500,
       "storage 'attic' does not exist",
     ]);
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 400, pool: 'none' }), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 400, pool: 'none' }), [
       500,
       "pool 'none' does not exist",
     ]);
     assert.deepEqual(
-      await pve.refusal('POST', '/nodes/pve1/qemu/900/clone', { newid: 400, target: 'pve9' }),
+      await pve.rejection('POST', '/nodes/pve1/qemu/900/clone', { newid: 400, target: 'pve9' }),
       [500, "no such cluster node 'pve9'"],
     );
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve1/qemu/900/clone', { newid: 101 }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve1/qemu/900/clone', { newid: 101 }), [
       500,
       'unable to create VM 101: config file already exists',
     ]);
     assert.deepEqual(
-      await pve.refusal('POST', '/nodes/pve1/qemu/900/clone', { newid: 400, full: 0, storage: 'nas' }),
+      await pve.rejection('POST', '/nodes/pve1/qemu/900/clone', { newid: 400, full: 0, storage: 'nas' }),
       [500, "parameter 'storage' not allowed for linked clones"],
     );
     assert.deepEqual(
-      await pve.refusal('POST', '/nodes/pve1/qemu/150/clone', { newid: 400, target: 'pve2' }),
+      await pve.rejection('POST', '/nodes/pve1/qemu/150/clone', { newid: 400, target: 'pve2' }),
       [500, "can't clone VM to node 'pve2' (VM uses local storage)"],
     );
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config'), [500, 'no options specified']);
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { delete: 'colour' }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config'), [500, 'no options specified']);
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { delete: 'colour' }), [
       400,
       verification,
       { delete: "unknown option 'colour'" },
     ]);
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/999/config', { cores: 1 }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/999/config', { cores: 1 }), [
       500,
       "Configuration file 'nodes/pve1/qemu-server/999.conf' does not exist",
     ]);
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve1/qemu/900/unlock'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve1/qemu/900/unlock'), [
       501,
       "Method 'POST /nodes/pve1/qemu/900/unlock' not implemented",
     ]);
@@ -147,38 +147,38 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
       pve.headers = { authorization: `PVEAPIToken=${token}` };
     };
     await asToken([{ path: '/vms', privileges: ['VM.Audit'] }]);
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 400 }), [403, 'Permission check failed']);
-    assert.deepEqual(await pve.refusal('DELETE', '/nodes/pve1/qemu/150'), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 400 }), [403, 'Permission check failed']);
+    assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve1/qemu/150'), [
       403,
       'Permission check failed (/vms/150, VM.Allocate)',
     ]);
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve1/qemu/900/clone', { newid: 'x' }), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve1/qemu/900/clone', { newid: 'x' }), [
       403,
       'Permission check failed (/vms/900, VM.Clone)',
     ]);
     assert.match(
-      (await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }))[1],
+      (await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }))[1],
       /^Permission check failed \(\/vms\/150, VM\.Config\.Disk\|.*VM\.Config\.Cloudinit\)$/,
     );
-    assert.deepEqual(await pve.refusal('POST', '/nodes/pve1/qemu/150/status/start'), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve1/qemu/150/status/start'), [
       403,
       'Permission check failed (/vms/150, VM.PowerMgmt)',
     ]);
     await asToken([
       { path: '/vms', privileges: ['VM.Audit', 'VM.Allocate', 'VM.Config.Options', 'VM.Config.Disk'] },
     ]);
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { name: 'x1', cores: 1 }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { name: 'x1', cores: 1 }), [
       403,
       'Permission check failed (/vms/150, VM.Config.CPU)',
     ]);
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 400, scsi0: 'nas:8' }), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 400, scsi0: 'nas:8' }), [
       403,
       'Permission check failed (/storage/nas, Datastore.AllocateSpace)',
     ]);
     await asToken([
       { path: '/vms', privileges: ['VM.Audit', 'VM.Allocate', 'VM.Config.Options', 'VM.Config.Network'] },
     ]);
-    assert.deepEqual(await pve.refusal('POST', create, { vmid: 400, net0: 'virtio,bridge=vmbr0' }), [
+    assert.deepEqual(await pve.rejection('POST', create, { vmid: 400, net0: 'virtio,bridge=vmbr0' }), [
       403,
       'Permission check failed (/sdn/zones/localnetwork/vmbr0, SDN.Use)',
     ]);
@@ -192,7 +192,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
   it('a write with a ticket needs the CSRF header, with it it is done', async () => {
     const { cookie = '', CSRFPreventionToken = '' } = await pve.ticketHeaders();
     pve.headers = { cookie };
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), [
       401,
       'Authentication failed!',
     ]);
@@ -202,7 +202,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
 
   it('a locked guest is left alone', async () => {
     await pve.admin('/guests/150/lock', { lock: 'backup' });
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [
       500,
       'VM is locked (backup)',
     ]);
@@ -210,7 +210,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/150/status/start'), 'VM is locked (backup)');
     await pve.admin('/guests/150/lock', { lock: null });
     await pve.admin('/guests/201/lock', { lock: 'snapshot' });
-    assert.deepEqual(await pve.refusal('DELETE', '/nodes/pve2/lxc/201', { purge: 1 }), [
+    assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/lxc/201', { purge: 1 }), [
       500,
       'CT is locked (snapshot)',
     ]);
@@ -221,7 +221,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     await pve.admin('/tasks/fault', { kind: 'slow', type: 'qmconfig', factor: 30, times: 1 });
     const first = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z1' }));
     const timeout = "can't lock file '/var/lock/qemu-server/lock-150.conf' - got timeout";
-    assert.deepEqual(await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [500, timeout]);
+    assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [500, timeout]);
     const upid = String(await pve.accepted('DELETE', '/nodes/pve1/qemu/150'));
     assert.equal((await pve.taskStatus(upid)).status, 'running');
     assert.equal(await pve.endOf(upid), timeout, 'what locks in its task fails there');
@@ -236,7 +236,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
 
   it('the next free number', async () => {
     assert.equal(await pve.data('/cluster/nextid'), '100');
-    assert.deepEqual(await pve.refusal('GET', '/cluster/nextid?vmid=101'), [
+    assert.deepEqual(await pve.rejection('GET', '/cluster/nextid?vmid=101'), [
       400,
       verification,
       { vmid: 'VM 101 already exists' },
@@ -262,15 +262,15 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
         "update resources config failed: cfs-lock 'domain-ha' error: no quorum!",
       ],
     ] as const)
-      assert.deepEqual(await pve.refusal(method, path, fields), [500, reason], path);
-    assert.match((await pve.refusal('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }))[1], denied);
+      assert.deepEqual(await pve.rejection(method, path, fields), [500, reason], path);
+    assert.match((await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }))[1], denied);
     assert.match(await pve.ends('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
     assert.match(await pve.ends('DELETE', '/nodes/pve1/qemu/150'), denied);
     assert.equal(await pve.ends('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
-    const { result, tookMs } = await passTime(pve.clock, pve.refusal('DELETE', '/nodes/pve2/qemu/110'));
+    const { result, tookMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
     assert.deepEqual(result, [595, 'Connection timed out']);
     assert.ok(tookMs >= 30_000, 'the first call waits for a connection');
-    assert.deepEqual((await passTime(pve.clock, pve.refusal('DELETE', '/nodes/pve2/qemu/110'))).result, [
+    assert.deepEqual((await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'))).result, [
       595,
       'No route to host',
     ]);

@@ -51,7 +51,7 @@ describe('any mix of simulated writes', () => {
       const { world } = pve.simulator.world.cluster('lab');
       const random = createRandom(seed);
       const nodes = ['pve1', 'pve2', 'pve3'];
-      const refused = new Set<string>();
+      const rejected = new Set<string>();
       let done = 0;
       // Calls for a node that is off take their time.
       const send = async (...call: Parameters<WritingClient['send']>) =>
@@ -90,7 +90,7 @@ describe('any mix of simulated writes', () => {
         ]);
         const result = await send(method, target, fields);
         if (result.status === 200) done += 1;
-        else refused.add(result.reason);
+        else rejected.add(result.reason);
         assert.notEqual(result.reason, 'internal error', `${method} ${target} ${JSON.stringify(fields)}`);
       };
 
@@ -109,7 +109,7 @@ describe('any mix of simulated writes', () => {
         }
       }
       assert.ok(done > 100, `${done} writes were accepted`);
-      assert.ok(refused.size > 10, [...refused].join('\n'));
+      assert.ok(rejected.size > 10, [...rejected].join('\n'));
     });
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
 import { AuditUnavailable } from '../../src/aggregator/audit/auditUnavailable.ts';
-import { RefusedChange } from '../../src/aggregator/audit/refusedChange.ts';
+import { ChangeRejectedError } from '../../src/aggregator/audit/refusedChange.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { undoSteps } from './support/undoSteps.ts';
@@ -131,7 +131,7 @@ describeOnEngines('audit journal', (stores) => {
         if (why !== null) throw why;
       });
     await assert.rejects(change(new Error('disk full')), /disk full/);
-    await assert.rejects(change(new RefusedChange('Not that colour.')), /Not that colour/);
+    await assert.rejects(change(new ChangeRejectedError('Not that colour.')), /Not that colour/);
     assert.deepEqual(await db.selectFrom('settings').selectAll().execute(), []);
     await change(null);
     assert.deepEqual(

@@ -57,11 +57,11 @@ describe('a restart of PostgreSQL', () => {
     it(`(${how}) returns 503 until it recovers, and logs the outage once`, async () => {
       const end = readAllTheTime();
       await postgres.down(how);
-      const refused = await service.request('mira', 'PATCH', '/intent/settings', {
+      const rejected = await service.request('mira', 'PATCH', '/intent/settings', {
         intent_deletion_request_ttl_days: 8,
       });
-      assert.equal(refused.status, 503);
-      assert.match(refused.text, messagePattern(apiErrorMessages.storeUnreachableHint));
+      assert.equal(rejected.status, 503);
+      assert.match(rejected.text, messagePattern(apiErrorMessages.storeUnreachableHint));
       await postgres.up();
       await waitUntil('both aggregators to log the recovery', () => lines.length >= 4, 20_000);
       const seen = await end();

@@ -7,15 +7,15 @@ export class TunnelProxy {
   /** `host:port` and the credential of every tunnel that was asked for. */
   readonly requests: { readonly target: string; readonly authorization: string | undefined }[] = [];
   /** What it says in place of opening a tunnel. */
-  refusal: string | null = null;
+  rejection: string | null = null;
   /** Everything that clients sent through tunnels. */
   passed = '';
   readonly #sockets = new Set<Duplex>();
   readonly #server = http.createServer().on('connect', ({ url = '', headers }, client) => {
     this.requests.push({ target: url, authorization: headers['proxy-authorization'] });
     this.#sockets.add(client.on('error', () => undefined));
-    if (this.refusal !== null) {
-      client.end(this.refusal);
+    if (this.rejection !== null) {
+      client.end(this.rejection);
       return;
     }
     const server = net.connect(Number(url.slice(url.lastIndexOf(':') + 1)), '127.0.0.1', () => {

@@ -25,7 +25,7 @@ screen.className = 'screen';
 let rfb: RFB | null = null;
 let channel: HostChannel | null = null;
 /** The reason for a failed login. It takes precedence over the generic disconnect that follows. */
-let refusal: string | null = null;
+let loginError: string | null = null;
 let isFitted = host.getState()?.isFitted ?? true;
 
 const button = (label: string, onClick: () => void): HTMLButtonElement => {
@@ -63,7 +63,7 @@ function say(text: string, state: 'connecting' | 'connected' | 'closed'): void {
 
 function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type: 'opened' }>): void {
   end();
-  refusal = null;
+  loginError = null;
   title.textContent = name;
   terminal.hidden = !hasTerminal;
   say(screenMessages.connecting(), 'connecting');
@@ -76,16 +76,16 @@ function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type:
     viewer.focus();
   });
   viewer.addEventListener('securityfailure', ({ detail }) => {
-    refusal =
+    loginError =
       detail.reason === undefined
         ? screenMessages.loginRejectedWithoutReason()
         : screenMessages.loginRejected({ reason: detail.reason });
-    say(refusal, 'closed');
+    say(loginError, 'closed');
   });
   viewer.addEventListener('disconnect', ({ detail }) => {
     if (rfb !== viewer) return;
     rfb = null;
-    if (!detail.clean) say(refusal ?? screenMessages.decodeFailed(), 'closed');
+    if (!detail.clean) say(loginError ?? screenMessages.decodeFailed(), 'closed');
   });
   channel = wire;
   rfb = viewer;
@@ -113,7 +113,7 @@ window.addEventListener('message', ({ data }: MessageEvent<ToScreen | null>) => 
       return;
     case 'ended':
       end();
-      say(refusal ?? data.why, 'closed');
+      say(loginError ?? data.why, 'closed');
   }
 });
 

@@ -9,7 +9,7 @@ import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
 import { AuditUnavailable } from './auditUnavailable.ts';
 import { chainStart, hashOf } from './chain.ts';
-import { RefusedChange } from './refusedChange.ts';
+import { ChangeRejectedError } from './refusedChange.ts';
 import { scrub, scrubText } from './scrub.ts';
 
 export type AuditResult = Exclude<(typeof auditResults)[number], 'open'>;
@@ -120,7 +120,7 @@ export class AuditJournal {
     } catch (error) {
       await this.complete(
         entryId,
-        error instanceof RefusedChange
+        error instanceof ChangeRejectedError
           ? { result: 'blocked', message: error.message }
           : { result: 'failed', message: auditJournalMessages.storeRejected() },
       );

@@ -2,7 +2,7 @@
  * Rejects a request before anything was changed. It becomes an HTTP error with the body `{reason, detail}`, where
  * `detail` says what happened and what to do.
  */
-export class IntentRefusal extends Error {
+export class ChangeRejectedError extends Error {
   readonly status: 400 | 403 | 404 | 409 | 422 | 502 | 503 | 504;
   readonly reason: string;
   readonly detail: string;
@@ -10,7 +10,7 @@ export class IntentRefusal extends Error {
   readonly extra: Readonly<Record<string, unknown>>;
 
   constructor(
-    status: IntentRefusal['status'],
+    status: ChangeRejectedError['status'],
     reason: string,
     detail: string,
     extra: Readonly<Record<string, unknown>> = {},

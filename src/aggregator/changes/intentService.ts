@@ -13,7 +13,7 @@ import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { IntentRefusal } from './intentRefusal.ts';
+import { ChangeRejectedError } from './intentRefusal.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operations/operateService.ts';
 import { makePlan, planSummary, seenOf } from './plan/makePlan.ts';
@@ -157,7 +157,7 @@ export class IntentService {
   }): IntentCluster {
     const { clusters } = this.#options;
     if (choice.cluster === undefined && choice.endpoint_id === undefined)
-      throw new IntentRefusal(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
+      throw new ChangeRejectedError(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
     const found = clusters.find(
       ({ key, endpointIds }) =>
         (choice.cluster === undefined || key === choice.cluster) &&
@@ -165,7 +165,7 @@ export class IntentService {
     );
     if (found !== undefined) return found;
     const available = clusters.map(({ key }) => key).join(', ');
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       403,
       'endpoint_not_found',
       choice.cluster === undefined

@@ -1,6 +1,6 @@
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { IntentRefusal } from './intentRefusal.ts';
+import { ChangeRejectedError } from './intentRefusal.ts';
 
 /** The settings that control write access and approvals. All writes are disabled by default. */
 export interface IntentSettings {
@@ -44,7 +44,7 @@ export function writeBlocker(
 export function requireWrites(settings: IntentSettings, cluster: IntentCluster): void {
   const blocker = writeBlocker(settings, cluster);
   if (blocker !== null)
-    throw new IntentRefusal(403, blocker.code, blocker.message, {
+    throw new ChangeRejectedError(403, blocker.code, blocker.message, {
       endpoint_id: cluster.endpointIds[0] ?? null,
     });
 }

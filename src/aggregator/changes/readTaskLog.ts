@@ -8,7 +8,7 @@ import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { IntentRefusal } from './intentRefusal.ts';
+import { ChangeRejectedError } from './intentRefusal.ts';
 import { clusterProbeMessages } from './probe/clusterProbeMessages.ts';
 import { taskPath } from './tasks/upid.ts';
 
@@ -24,11 +24,11 @@ const readTimeoutMs = 10_000;
 /**
  * Reads a task's log from the node that runs it. A log can contain anything, so secrets are redacted by pattern.
  *
- * Rejects with {@link IntentRefusal}: 502 when the node does not respond, 504 when reading takes too long.
+ * Rejects with {@link ChangeRejectedError}: 502 when the node does not respond, 504 when reading takes too long.
  */
 export async function readTaskLog(cluster: IntentCluster, upid: string, clock: Clock): Promise<TaskLog> {
-  const refused = (status: 502 | 504, reason: string, why: string): IntentRefusal =>
-    new IntentRefusal(
+  const rejection = (status: 502 | 504, reason: string, why: string): ChangeRejectedError =>
+    new ChangeRejectedError(
       status,
       reason,
       changeServiceMessages.taskLogUnreadable({ cluster: cluster.key, error: why }),
@@ -37,7 +37,7 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
   const late = new Promise<never>((_resolve, reject) => {
     const seconds = readTimeoutMs / 1000;
     timer = clock.setTimeout(
-      () => reject(refused(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
+      () => reject(rejection(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
       readTimeoutMs,
     );
   });
@@ -46,7 +46,7 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
     // The status is read first, so that a task reported as stopped always has its complete log.
     return await Promise.race([late, read(cluster, upid, path, clock)]);
   } catch (error) {
-    if (error instanceof HttpFailure) throw refused(502, 'task_log_unreadable', error.message);
+    if (error instanceof HttpFailure) throw rejection(502, 'task_log_unreadable', error.message);
     throw error;
   } finally {
     (timer as Disposable | null)?.dispose();

@@ -24,10 +24,10 @@ const jitter = 0.1;
 const failedPauseMs = 10_000;
 
 /** The maximum backoff while the credential is rejected. */
-const refusedPauseMs = 60_000;
+const maxAuthBackoffMs = 60_000;
 
 /** The number of failures at which the backoff reaches its maximum. */
-const refusedFailures = 10;
+const failuresForMaxBackoff = 10;
 
 /**
  * Runs polling rounds one at a time while enabled. It backs off slightly from a failing cluster, and much more after
@@ -39,7 +39,7 @@ export class ClusterLoop implements Disposable {
   readonly #poller: Poller;
   #startedMs = 0;
   #failures = 0;
-  #refused = false;
+  #isUnauthorized = false;
   #notBeforeMs = 0;
 
   constructor(options: ClusterLoopOptions) {
@@ -56,7 +56,7 @@ export class ClusterLoop implements Disposable {
     const { clock, delayMs } = this.#options;
     if (!on) this.#poller.stop();
     else
-      this.#poller.start(this.#refused && this.#pauses() ? this.#notBeforeMs - clock.monotonicMs() : delayMs);
+      this.#poller.start(this.#isUnauthorized && this.#pauses() ? this.#notBeforeMs - clock.monotonicMs() : delayMs);
   }
 
   get isOn(): boolean {
@@ -86,10 +86,10 @@ export class ClusterLoop implements Disposable {
   #note(outcome: RoundOutcome): number {
     const { clock, random } = this.#options;
     const intervalMs = this.#options.intervalMs();
-    this.#refused = outcome === 'refused';
+    this.#isUnauthorized = outcome === 'refused';
     this.#failures = outcome === 'good' || outcome === 'partial' ? 0 : this.#failures + 1;
-    if (this.#refused) this.#failures = Math.max(refusedFailures, this.#failures);
-    const maxMs = this.#refused ? refusedPauseMs : failedPauseMs;
+    if (this.#isUnauthorized) this.#failures = Math.max(failuresForMaxBackoff, this.#failures);
+    const maxMs = this.#isUnauthorized ? maxAuthBackoffMs : failedPauseMs;
     const pauseMs =
       this.#failures === 0
         ? intervalMs * (1 - jitter + 2 * jitter * random())

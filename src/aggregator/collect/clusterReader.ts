@@ -195,11 +195,11 @@ export class PveClusterReader implements ClusterReader {
    */
   #noteSilence(list: PveListName, failure: FleetError): void {
     this.#silent.set(list, failure);
-    const refused = [...this.#silent].some(
+    const isUnauthorized = [...this.#silent].some(
       ([name, { code }]) => code === 'unauthorized' && (name === 'status' || name === 'version'),
     );
     const stands =
-      isOfTheAddress(failure) || refused || (failure.code !== 'unauthorized' && this.#silent.size > 1);
+      isOfTheAddress(failure) || isUnauthorized || (failure.code !== 'unauthorized' && this.#silent.size > 1);
     if (stands) this.#standing = failure;
     else if (list !== 'version') void this.read('version');
   }

@@ -277,10 +277,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     if (this.count === 1) return null;
     if (meaning === 'elsewhere' && error instanceof HttpFailure && error.code === 'timeout')
       return this.#successorIfSilent(failed);
-    const isRefused = meaning === 'refused';
+    const isUnauthorized = meaning === 'refused';
     // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying
     // elsewhere.
-    if (isRefused ? failed.slot.locksOut : meaning !== 'address' && meaning !== 'call') return null;
+    if (isUnauthorized ? failed.slot.locksOut : meaning !== 'address' && meaning !== 'call') return null;
     const isOfAddress = meaning === 'address' || path === statusPath || failed.foreign !== null;
     const running = this.#election;
     if (running !== null) {
@@ -288,7 +288,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
       return elected ?? (isOfAddress ? null : this.#successorOf(failed, path, error));
     }
     if (isOfAddress) {
-      this.#election = this.#startElection(failed, null, { onlyDue: isRefused });
+      this.#election = this.#startElection(failed, null, { onlyDue: isUnauthorized });
       return this.#election;
     }
     const known = this.#unanswered.get(path);

@@ -1,6 +1,6 @@
 import type { HttpFailure } from '../../http/httpFailure.ts';
 import { TokenTerminalClosed } from '../../pve/pveConsole.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 import type { ConsoleTarget } from './consoleTarget.ts';
 
@@ -19,32 +19,32 @@ const tokenAsUser =
   /look like a valid user name|user name '[^']*![^']*' is too long|not available with API token/i;
 
 /** Converts a Proxmox error into a rejection that explains why the console did not open and what to do. */
-export function consoleRefusal(
+export function consoleRejection(
   cluster: string,
   { target, node }: ConsoleTarget,
   failure: HttpFailure,
-): IntentRefusal {
+): ChangeRejectedError {
   const { endpoint, message: reason } = failure;
   const summary = consoleProxyMessages.proxmoxFailed({ cluster, target, node, reason });
   const requirement = tokenVersions[target.split('/', 1)[0] ?? '']?.();
   if (tokenAsUser.test(failure.message))
-    return new IntentRefusal(
+    return new ChangeRejectedError(
       403,
       'token_not_allowed',
       `${summary} ${requirement} ${consoleProxyMessages.upgradeNode({ endpoint })}`,
     );
   // Proxmox gives no reason here, so the version is the likely cause but not a certain one.
   if (failure instanceof TokenTerminalClosed)
-    return new IntentRefusal(
+    return new ChangeRejectedError(
       502,
       'console_failed',
       `${summary} ${requirement} ${consoleProxyMessages.upgradeNodeIfOlder({ endpoint })}`,
     );
   if (failure.code === 'forbidden')
-    return new IntentRefusal(
+    return new ChangeRejectedError(
       403,
       'proxmox_permission_missing',
       `${summary} ${consoleProxyMessages.grantPrivileges()}`,
     );
-  return new IntentRefusal(502, 'console_failed', `${summary} ${consoleProxyMessages.tryAgain()}`);
+  return new ChangeRejectedError(502, 'console_failed', `${summary} ${consoleProxyMessages.tryAgain()}`);
 }

@@ -11,11 +11,11 @@ import type { PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { requireWrites, writeBlocker } from '../changes/intentSettings.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
-import { consoleRefusal } from './consoleRefusal.ts';
+import { consoleRejection } from './consoleRefusal.ts';
 import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
@@ -169,7 +169,7 @@ export class ConsoleService {
   #requireRoom(actor: ConsoleActor): void {
     const own = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
     if (own < maxConsolesPerKey && this.#sessions.size < maxConsoles) return;
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       503,
       'too_many_consoles',
       own < maxConsolesPerKey
@@ -194,16 +194,16 @@ export class ConsoleService {
     try {
       const consoles = consolesOf(cluster.key);
       if (consoles === undefined)
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           404,
           'endpoint_not_found',
           consoleProxyMessages.clusterRemoved({ cluster: cluster.key }),
         );
       console = await consoles.openConsole(target.wish).catch((error: unknown) => {
-        throw error instanceof HttpFailure ? consoleRefusal(cluster.key, target, error) : error;
+        throw error instanceof HttpFailure ? consoleRejection(cluster.key, target, error) : error;
       });
     } catch (error) {
-      const message = error instanceof IntentRefusal ? error.detail : consoleProxyMessages.openFailed();
+      const message = error instanceof ChangeRejectedError ? error.detail : consoleProxyMessages.openFailed();
       await journal.complete(entry, { result: 'failed', message });
       throw error;
     }
@@ -222,7 +222,7 @@ export class ConsoleService {
     if (session.isOver || this.#isDisposed) {
       session.isOver = false;
       this.#end(session, consoleProxyMessages.canceledWhileOpening(), consoleCloseCodes.keyRevoked);
-      throw new IntentRefusal(409, 'console_closed', consoleProxyMessages.closedBeforeConnect());
+      throw new ChangeRejectedError(409, 'console_closed', consoleProxyMessages.closedBeforeConnect());
     }
     session.under = clock.setTimeout(
       () => this.#end(session, consoleProxyMessages.neverConnected()),
@@ -288,7 +288,7 @@ async function readable<T>(cluster: IntentCluster, read: Promise<T>): Promise<T>
     return await read;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       502,
       'cluster_unreachable',
       consoleProxyMessages.clusterUnreachable({ cluster: cluster.key, reason: error.message }),

@@ -5,7 +5,7 @@ import { type PveGuestRow, pveNodeRow } from '../../pve/clusterResources.ts';
 import type { ConsoleWish } from '../../pve/pveConsole.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import { findGuest as findRow, readGuestStatus } from '../changes/probe/guestState.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
@@ -39,9 +39,9 @@ async function findNode({ key, api }: IntentCluster, node: string): Promise<Cons
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
   const found = rows.find((row) => row.node === node);
   if (found === undefined)
-    throw new IntentRefusal(404, 'node_unknown', consoleProxyMessages.nodeUnknown({ cluster: key, node }));
+    throw new ChangeRejectedError(404, 'node_unknown', consoleProxyMessages.nodeUnknown({ cluster: key, node }));
   if (found.status === 'offline')
-    throw new IntentRefusal(409, 'node_offline', consoleProxyMessages.nodeOffline({ cluster: key, node }));
+    throw new ChangeRejectedError(409, 'node_offline', consoleProxyMessages.nodeOffline({ cluster: key, node }));
   return {
     wish: { path: `/nodes/${encodeURIComponent(node)}`, proxy: 'termproxy' },
     display: 'terminal',
@@ -57,16 +57,16 @@ async function findGuest(
 ): Promise<ConsoleTarget> {
   const guest = await findRow(api, vmid);
   if (guest === null || guest.node === null)
-    throw new IntentRefusal(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
+    throw new ChangeRejectedError(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
   const who = wordsOf(key, guest);
   if (name != null && name !== guest.name)
-    throw new IntentRefusal(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: who, name }));
+    throw new ChangeRejectedError(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: who, name }));
   if (guest.template === true)
-    throw new IntentRefusal(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: who }));
+    throw new ChangeRejectedError(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: who }));
   const { node } = guest;
   const { status } = await ofNode(node, who, readGuestStatus(api, node, guest.type, vmid));
   if (status !== 'running')
-    throw new IntentRefusal(409, 'guest_stopped', consoleProxyMessages.guestStopped({ guest: who }));
+    throw new ChangeRejectedError(409, 'guest_stopped', consoleProxyMessages.guestStopped({ guest: who }));
   const shown =
     guest.type === 'lxc'
       ? { display: 'terminal' as const, serial: undefined, hasTerminal: true }
@@ -91,8 +91,8 @@ async function ofNode<T>(node: string, who: string, read: Promise<T>): Promise<T
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     if (/does not exist/i.test(error.message))
-      throw new IntentRefusal(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: who, node }));
-    throw new IntentRefusal(
+      throw new ChangeRejectedError(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: who, node }));
+    throw new ChangeRejectedError(
       502,
       'node_unreachable',
       consoleProxyMessages.nodeUnreachable({ guest: who, node, reason: error.message }),
@@ -122,9 +122,9 @@ async function displayOf(
   const display = wanted ?? (hasScreen ? 'screen' : 'terminal');
   const who = wordsOf(key, guest);
   if (display === 'screen' && !hasScreen)
-    throw new IntentRefusal(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));
+    throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));
   if (display === 'terminal' && serial === undefined)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'no_serial_port',
       (hasScreen ? consoleProxyMessages.noSerialPortButScreen : consoleProxyMessages.noSerialPort)({

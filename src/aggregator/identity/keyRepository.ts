@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { RefusedChange } from '../audit/refusedChange.ts';
+import { ChangeRejectedError } from '../audit/refusedChange.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { KeyRow, StoreSchema } from '../database/schema.ts';
 import { apiKeyMessages } from './apiKeyMessages.ts';
@@ -49,10 +49,10 @@ export interface KeyChanger {
 }
 
 /** A rejected key change. `code` is stable, and the message is for the user. */
-export class KeyRefusal extends RefusedChange {
+export class KeyChangeError extends ChangeRejectedError {
   readonly code: 'unknown_key' | 'already_revoked' | 'last_active_api_key_required' | 'bootstrap_consumed';
 
-  constructor(code: KeyRefusal['code'], message: string) {
+  constructor(code: KeyChangeError['code'], message: string) {
     super(message);
     this.code = code;
   }
@@ -124,7 +124,7 @@ export class KeyRepository {
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       if (await hasAny(db)) {
-        throw new KeyRefusal('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
+        throw new KeyChangeError('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
       }
       return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, wanted, by) };
     });
@@ -170,7 +170,7 @@ export class KeyRepository {
       await this.#lockKeys(db);
       const row = requireActive(await find(db, id));
       if (keepAdmin && isAdmin(toStoredKey(row)) && !(await this.#hasOtherAdmin(db, id))) {
-        throw new KeyRefusal('last_active_api_key_required', apiKeyMessages.lastAdminKey());
+        throw new KeyChangeError('last_active_api_key_required', apiKeyMessages.lastAdminKey());
       }
       const changed = await db
         .updateTable('keys')
@@ -264,8 +264,8 @@ function find(db: Kysely<StoreSchema>, id: string): Promise<KeyRow | undefined> 
 }
 
 function requireActive(row: KeyRow | undefined): KeyRow {
-  if (row === undefined) throw new KeyRefusal('unknown_key', apiKeyMessages.unknownKey());
-  if (row.revoked_at_ms !== null) throw new KeyRefusal('already_revoked', apiKeyMessages.alreadyRevoked());
+  if (row === undefined) throw new KeyChangeError('unknown_key', apiKeyMessages.unknownKey());
+  if (row.revoked_at_ms !== null) throw new KeyChangeError('already_revoked', apiKeyMessages.alreadyRevoked());
   return row;
 }
 

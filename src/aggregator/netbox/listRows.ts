@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
 type Query = Parameters<NetBoxClient['list']>[1];
@@ -56,7 +56,7 @@ export async function listRowsByIds<Shape extends z.ZodRawShape>(
 
 /** Returns the HTTP status of a failed NetBox request, or `null` when NetBox did not answer. */
 export function statusOf(error: unknown): number | null {
-  if (error instanceof NetBoxRefusal) return error.status;
+  if (error instanceof NetBoxRejectionError) return error.status;
   return error instanceof HttpFailure ? error.httpStatus : null;
 }
 
@@ -71,6 +71,6 @@ export async function ifAvailable<T>(reading: Promise<T>): Promise<T | null> {
 }
 
 /** Whether an error is a failed NetBox request rather than a defect. */
-export function isNetBoxFailure(error: unknown): error is NetBoxRefusal | HttpFailure {
-  return error instanceof NetBoxRefusal || error instanceof HttpFailure;
+export function isNetBoxFailure(error: unknown): error is NetBoxRejectionError | HttpFailure {
+  return error instanceof NetBoxRejectionError || error instanceof HttpFailure;
 }

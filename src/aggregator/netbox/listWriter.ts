@@ -1,8 +1,8 @@
 import { forEachBounded } from '../../base/boundedWork.ts';
 import type { Clock } from '../../base/clock.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { refusalText } from './refusalText.ts';
+import { formatRejection } from './refusalText.ts';
 
 /** The reason why an object in a batch was not written. */
 export interface ListFailure {
@@ -93,12 +93,12 @@ export class ListWriter {
     try {
       return answersFor(method, objects, await this.#client.send(method, path, objects));
     } catch (error) {
-      if (!(error instanceof NetBoxRefusal)) throw error;
+      if (!(error instanceof NetBoxRejectionError)) throw error;
       // Permissions apply to the whole kind, so retrying part of the batch is pointless.
       const isForbidden = error.status === 403;
       if (objects.length === 1 || isForbidden)
         return objects.map(() => ({ why: error.message, isForbidden }));
-      const named = refusedObjects(error, objects);
+      const named = rejectedObjects(error, objects);
       return named.size === 0
         ? this.#halve(method, path, objects)
         : this.#without(named, method, path, objects);
@@ -151,20 +151,20 @@ function answersFor(method: Method, objects: readonly Body[], answer: unknown): 
  * Returns the errors of the rejected objects by batch index. NetBox 4.7 and later sends `errors` with an `index` or
  * `id`. Earlier versions send one entry per object, which is empty for a valid one.
  */
-function refusedObjects({ status, body }: NetBoxRefusal, objects: readonly Body[]): Map<number, string> {
-  const refused = new Map<number, string>();
+function rejectedObjects({ status, body }: NetBoxRejectionError, objects: readonly Body[]): Map<number, string> {
+  const rejected = new Map<number, string>();
   if (Array.isArray(body) && body.length === objects.length) {
     for (const [index, entry] of body.entries())
       if (typeof entry === 'object' && entry !== null && Object.keys(entry).length > 0)
-        refused.set(index, refusalText(status, entry));
-    return refused;
+        rejected.set(index, formatRejection(status, entry));
+    return rejected;
   }
   const errors = typeof body === 'object' && body !== null && 'errors' in body ? body.errors : null;
   for (const entry of Array.isArray(errors) ? errors : []) {
     if (typeof entry !== 'object' || entry === null) continue;
     const { index, id, errors: reasons } = entry as Record<string, unknown>;
     const place = typeof index === 'number' ? index : objects.findIndex((object) => object.id === id);
-    if (place >= 0 && place < objects.length) refused.set(place, refusalText(status, reasons));
+    if (place >= 0 && place < objects.length) rejected.set(place, formatRejection(status, reasons));
   }
-  return refused;
+  return rejected;
 }

@@ -7,7 +7,7 @@ import { HttpConnection, type RawReply, type RawRequest } from '../../http/httpC
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { TlsTrust } from '../../http/tlsConnect.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { refusalText } from './refusalText.ts';
+import { formatRejection } from './refusalText.ts';
 
 export interface NetBoxClientOptions {
   /** NetBox's URL, including its base path, if any. */
@@ -21,13 +21,13 @@ export interface NetBoxClientOptions {
 }
 
 /** NetBox received a request and rejected it. */
-export class NetBoxRefusal extends Error {
+export class NetBoxRejectionError extends Error {
   readonly status: number;
   /** The parsed response, which identifies the rejected objects of a batch. */
   readonly body: unknown;
 
   constructor(status: number, body: unknown) {
-    super(refusalText(status, body));
+    super(formatRejection(status, body));
     this.name = 'NetBoxRefusal';
     this.status = status;
     this.body = body;
@@ -47,7 +47,7 @@ const writesApartMs = 30;
 type Query = readonly (readonly [name: string, value: string | number])[];
 
 /**
- * Client for NetBox's REST API. Rejects with {@link NetBoxRefusal}, or with {@link HttpFailure} if there is no usable
+ * Client for NetBox's REST API. Rejects with {@link NetBoxRejectionError}, or with {@link HttpFailure} if there is no usable
  * response.
  */
 export class NetBoxClient implements Disposable {
@@ -190,7 +190,7 @@ export class NetBoxClient implements Disposable {
       const isPage = looksLikeHtml(reply.contentType, reply.body);
       // A traceback page means that this request hit a bug in NetBox. Other requests may still succeed.
       if (isPage && reply.status === 500)
-        throw new NetBoxRefusal(500, {
+        throw new NetBoxRejectionError(500, {
           detail: netboxSyncMessages.serverError({ title: quoted(htmlTitle(reply.body)) }),
         });
       throw isPage
@@ -207,7 +207,7 @@ export class NetBoxClient implements Disposable {
             details,
           );
     }
-    if (reply.status >= 400) throw new NetBoxRefusal(reply.status, body);
+    if (reply.status >= 400) throw new NetBoxRejectionError(reply.status, body);
     return body;
   }
 

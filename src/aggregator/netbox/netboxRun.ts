@@ -56,7 +56,7 @@ export interface RunOptions {
 export class NetBoxRunFailure extends Error {}
 
 /** The orphaned VMs differ from those that the user reviewed. */
-export class SweepRefusal extends Error {}
+export class SweepRejectedError extends Error {}
 
 /**
  * Compares Proxmox with NetBox and, unless it is a dry run, writes the difference.
@@ -108,7 +108,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
 /** Returns the part of a plan that the request selects. */
 function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan {
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
-  if (sweepCodeOf(plan.orphans) !== sweep.code) throw new SweepRefusal(netboxSyncMessages.sweepCodeOutdated());
+  if (sweepCodeOf(plan.orphans) !== sweep.code) throw new SweepRejectedError(netboxSyncMessages.sweepCodeOutdated());
   return sweepPlan(plan.orphans, sweep.deletes, plan);
 }
 

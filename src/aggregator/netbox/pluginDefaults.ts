@@ -1,6 +1,6 @@
 import { isRecord } from '../../netbox/present.ts';
 import type { DefaultRoles } from '../../netbox/settings.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -14,12 +14,12 @@ export const defaultFields = ['node_device_name_template', 'default_role_qemu', 
 export async function readPluginSettings(
   client: NetBoxClient,
   fields: readonly string[],
-): Promise<Row | NetBoxRefusal> {
+): Promise<Row | NetBoxRejectionError> {
   try {
     const rows = await client.list('/plugins/proxbox/settings/', [['fields', ['id', ...fields].join()]]);
     return rows.find(isRecord) ?? {};
   } catch (error) {
-    if (error instanceof NetBoxRefusal) return error;
+    if (error instanceof NetBoxRejectionError) return error;
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/pluginFeatures.ts';
 import { fieldOf, isRecord, type ActualObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { choiceFields, choicesOf } from './pluginChoices.ts';
 import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
@@ -39,13 +39,13 @@ export async function readPluginEndpoints(
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
     readRecords(client, actual, 'pluginNode'),
   ]);
-  const isRefused = settings instanceof NetBoxRefusal;
-  if (isRefused && withChoices)
+  const isRejected = settings instanceof NetBoxRejectionError;
+  if (isRejected && withChoices)
     throw new UnreadChoices(netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }));
-  const general = isRefused ? {} : settings;
+  const general = isRejected ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
-    deviceName: deviceNameIn(row, general) ?? (isRefused ? null : '{node}'),
+    deviceName: deviceNameIn(row, general) ?? (isRejected ? null : '{node}'),
     roles: rolesIn(row, general),
     nodeRoles: new Map(
       nodes
@@ -54,7 +54,7 @@ export async function readPluginEndpoints(
     ),
     isSweepOn: general.delete_orphans === true,
     features: featuresOf(row, general),
-    unreadSettings: isRefused ? settings.message : null,
+    unreadSettings: isRejected ? settings.message : null,
     ...(withChoices ? { choices: choicesOf(row, general) } : {}),
   }));
 }
@@ -130,7 +130,7 @@ async function listEndpoints(
     const fields = ['id,name,domain,ip_address,port,site,tenant', ...more].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
-    if (error instanceof NetBoxRefusal) return error.status === 404 ? null : [];
+    if (error instanceof NetBoxRejectionError) return error.status === 404 ? null : [];
     // NetBox responds to an unknown route with an HTML page.
     if (error instanceof HttpFailure && error.httpStatus === 404) return null;
     throw error;

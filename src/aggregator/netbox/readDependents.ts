@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { objectTypes } from '../../netbox/kinds.ts';
 import { isRecord, type ActualObjects } from '../../netbox/present.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
 type OwnerKind = 'vm' | 'vmInterface' | 'ipAddress';
@@ -87,7 +87,7 @@ export async function readDependents(
             );
         }
       } catch (error) {
-        if (!(error instanceof NetBoxRefusal)) throw error;
+        if (!(error instanceof NetBoxRejectionError)) throw error;
         actual.unreadDependents.add(noun);
       }
     }),

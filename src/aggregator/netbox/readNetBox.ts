@@ -25,7 +25,7 @@ import { isRenumbering } from '../../netbox/renumbering.ts';
 import { syncTagSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 import { readDependents } from './readDependents.ts';
@@ -54,7 +54,7 @@ class ObjectReader {
         await this.#client.list(path, [['fields', ['id', ...reads].join(',')], ...filter]),
       );
     } catch (error) {
-      if (!(error instanceof NetBoxRefusal)) throw error;
+      if (!(error instanceof NetBoxRejectionError)) throw error;
       const why = netboxSyncMessages.listFailed({ reason: error.message });
       if (isEssential(kind))
         throw new Error(

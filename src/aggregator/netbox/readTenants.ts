@@ -1,5 +1,5 @@
 import { isRecord } from '../../netbox/present.ts';
-import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
 /** Looks up the configured tenants. Returns the ID for each cluster, or an error message if the lookup failed. */
@@ -12,12 +12,12 @@ export async function readTenants(
   const answer = await client
     .list('/tenancy/tenants/', [['fields', 'id,slug'], ...filter])
     .catch((error: unknown) => {
-      if (error instanceof NetBoxRefusal) return error;
+      if (error instanceof NetBoxRejectionError) return error;
       throw error;
     });
   return new Map(
     Object.entries(slugs).map(([cluster, slug]): [string, number | string] => {
-      if (answer instanceof NetBoxRefusal)
+      if (answer instanceof NetBoxRejectionError)
         return [cluster, netboxSyncMessages.tenantsUnreadable({ reason: answer.message })];
       const id = answer.filter(isRecord).find((row) => row.slug === slug)?.id;
       return [cluster, typeof id === 'number' ? id : netboxSyncMessages.tenantNotFound({ slug })];

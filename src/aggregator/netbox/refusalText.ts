@@ -2,7 +2,7 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 
 /** Formats NetBox's error response as one line, such as `name: This field is required.` */
-export function refusalText(status: number, body: unknown): string {
+export function formatRejection(status: number, body: unknown): string {
   const texts = reasons(body, '');
   return plainText(redactText(texts.length === 0 ? `HTTP ${status}` : [...new Set(texts)].join(' ')), 400);
 }

@@ -64,7 +64,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     unreadClusters: [...unread],
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
-      ...(outcome?.declined ?? []).map(({ label, ifRefused }) => `${label}: ${ifRefused}`),
+      ...(outcome?.declined ?? []).map(({ label, rejectionRemark }) => `${label}: ${rejectionRemark}`),
     ],
   };
 }

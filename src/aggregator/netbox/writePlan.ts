@@ -25,7 +25,7 @@ export interface FailedChange extends ListFailure {
 export interface WriteOutcome {
   readonly written: readonly Change[];
   readonly failed: readonly FailedChange[];
-  /** Expected rejections of duplicates. See {@link Change.ifRefused}. */
+  /** Expected rejections of duplicates. See {@link Change.rejectionRemark}. */
   readonly declined?: readonly Change[];
   /** NetBox IDs by key, including those of the created objects. */
   readonly ids: ReadonlyMap<string, number>;
@@ -82,7 +82,7 @@ class PlanWriter {
     await inWritingOrder(changes, async (kind) => {
       const own = ofKind(kind);
       const created = own.filter(({ action }) => action === 'create');
-      await this.#write(created.filter(({ ifRefused }) => ifRefused === undefined).map(earlyPart));
+      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(earlyPart));
       await this.#write(
         own
           .filter(({ action }) => action === 'update')
@@ -90,7 +90,7 @@ class PlanWriter {
           .filter(hasFields),
       );
       // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
-      await this.#write(created.filter(({ ifRefused }) => ifRefused !== undefined).map(earlyPart));
+      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(earlyPart));
       this.#report();
     });
     await settled(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(latePart).filter(hasFields), true)));
@@ -125,7 +125,7 @@ class PlanWriter {
       if (typeof answer === 'number') {
         this.#ids.set(part.change.key, answer);
         this.#done.add(part.change);
-      } else if (part.change.ifRefused !== undefined && answer?.why.startsWith('address: ') === true)
+      } else if (part.change.rejectionRemark !== undefined && answer?.why.startsWith('address: ') === true)
         this.#declined.add(part.change);
       else this.#note(part.change, answer, isLate ? netboxSyncMessages.partlyWritten : null);
     }
@@ -209,11 +209,11 @@ class PlanWriter {
 
   /** Omits the custom fields that could not be created. Returns `null` if the source info field is among them. */
   #customValues(change: Change, values: WrittenValue): Readonly<Record<string, unknown>> | null {
-    const refused = new Set([...this.#failed.keys()].map(({ key }) => key));
+    const rejected = new Set([...this.#failed.keys()].map(({ key }) => key));
     const known = Object.entries(isRecord(values) ? values : {}).filter(
-      ([name]) => !refused.has(`customField:${name}`),
+      ([name]) => !rejected.has(`customField:${name}`),
     );
-    if (!refused.has(`customField:${memoryField}`)) return Object.fromEntries(known);
+    if (!rejected.has(`customField:${memoryField}`)) return Object.fromEntries(known);
     this.#failed.set(change, {
       why: netboxSyncMessages.customFieldFailed({ name: memoryField }),
     });

@@ -5,7 +5,7 @@ import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
@@ -49,7 +49,7 @@ export class NetBoxDeletions {
     requireTarget(filed, target);
     if (filed.state === 'pending') {
       if (!isTrusted || !actor.has(decidePermission))
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           409,
           'approval_needed',
           joinSentences(
@@ -64,7 +64,7 @@ export class NetBoxDeletions {
     await executor.settled(id);
     const { state, error, executor_run_uuid: executorRunUuid, upid } = await deletions.find(id);
     if (state === 'succeeded') return { run_uuid: executorRunUuid ?? '', upid };
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       502,
       'not_deleted',
       error === null
@@ -116,8 +116,8 @@ export class NetBoxDeletions {
           : pluginBackendMessages.approvedInNetBox({ id: netboxId });
       return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
     } catch (error) {
-      const known = error instanceof IntentRefusal ? error.extra.deletion_request_id : null;
-      if (!(error instanceof IntentRefusal) || typeof known !== 'number') throw error;
+      const known = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
+      if (!(error instanceof ChangeRejectedError) || typeof known !== 'number') throw error;
       // Another user's request may be for a different action.
       if ((await deletions.find(known)).requested_by !== actor.actor) throw error;
       return known;

@@ -19,7 +19,7 @@ import { formerNumber } from './formerNumber.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
-import { RegistrationRefusal } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationRefusal.ts';
 import { stageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
 
@@ -117,7 +117,7 @@ export class Plugin implements Disposable {
       return null;
     } catch (error) {
       if (
-        error instanceof RegistrationRefusal ||
+        error instanceof RegistrationError ||
         error instanceof NetBoxRunFailure ||
         error instanceof HttpFailure
       )

@@ -11,7 +11,7 @@ import type { CredentialVault } from './credentialVault.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { hostOf } from './pushedPlace.ts';
 import { credentialOf, type PushedSecrets } from './pveCredential.ts';
-import { RegistrationRefusal } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationRefusal.ts';
 
 export interface PluginEndpointsOptions {
   readonly store: PluginRepository;
@@ -92,7 +92,7 @@ export class PluginEndpoints {
     return this.#inTurn(async () => {
       const known = (await this.list()).find((record) => record.id === id);
       if (known === undefined)
-        throw new RegistrationRefusal(pluginBackendMessages.endpointNotFound({ id }), 'unknown');
+        throw new RegistrationError(pluginBackendMessages.endpointNotFound({ id }), 'unknown');
       return this.#save(known, pushed, by);
     });
   }
@@ -113,7 +113,7 @@ export class PluginEndpoints {
     const { password, token_name, token_value, ...rest } = pushed;
     const fields = pluginProxmoxSchema.parse({ ...known?.fields, ...rest });
     if (hostOf(fields) === null)
-      throw new RegistrationRefusal(pluginBackendMessages.invalidAddress({ name: fields.name }));
+      throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
     const record =
       (await this.#configured(known, fields)) ??
       (await this.#added(known, fields, { password, token_name, token_value }));
@@ -175,14 +175,14 @@ export class PluginEndpoints {
     const isNew = credentialOf(fields.username, given) !== null;
     const secrets = isNew ? given : before;
     if (vault === null)
-      throw new RegistrationRefusal(
+      throw new RegistrationError(
         pluginBackendMessages.clusterNotConfigured({
           name: fields.name,
           address: `${hostOf(fields)}:${fields.port}`,
         }),
       );
     if (secrets === null)
-      throw new RegistrationRefusal(pluginBackendMessages.credentialsRequired({ name: fields.name }));
+      throw new RegistrationError(pluginBackendMessages.credentialsRequired({ name: fields.name }));
     const isUnchanged =
       known?.isAdded === true && before !== null && deepEqual(withoutGaps(before), withoutGaps(secrets));
     const record: PluginRecord = {

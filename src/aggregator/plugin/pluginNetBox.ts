@@ -6,7 +6,7 @@ import type { PluginRecord, PluginRepository, Registrant } from '../store/plugin
 import type { CredentialVault } from './credentialVault.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
-import { RegistrationRefusal } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationRefusal.ts';
 
 export interface PluginNetBoxOptions {
   readonly store: PluginRepository;
@@ -46,7 +46,7 @@ export class PluginNetBoxPlace {
     const { token, token_key: tokenKey, ...rest } = pushed;
     const fields = pluginNetBoxSchema.safeParse({ ...known?.fields, ...rest }).data;
     if (fields === undefined)
-      throw new RegistrationRefusal(pluginBackendMessages.netboxNotFound(), 'unknown');
+      throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
     const before = known === null ? null : this.#tokenOf(known);
     const isSamePlace = known !== null && urlOf(pluginNetBoxSchema.parse(known.fields)) === url;
@@ -58,8 +58,8 @@ export class PluginNetBoxPlace {
       return next;
     };
     if (this.#configuredAt(url) !== null) return save(null);
-    if (vault === null) throw new RegistrationRefusal(pluginBackendMessages.netboxNotConfigured({ url }));
-    if (given === null) throw new RegistrationRefusal(pluginBackendMessages.tokenRequired({ url }));
+    if (vault === null) throw new RegistrationError(pluginBackendMessages.netboxNotConfigured({ url }));
+    if (given === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
     return save(isSamePlace && given === before ? known.sealed : vault.seal(given, url));
   }
 
@@ -97,8 +97,8 @@ export class PluginNetBoxPlace {
    */
   async resolve(): Promise<ResolvedNetBox> {
     const netbox = await this.registered();
-    if (netbox === null) throw new RegistrationRefusal(pluginBackendMessages.netboxNotRegistered());
-    if (netbox.fault !== null) throw new RegistrationRefusal(netbox.fault);
+    if (netbox === null) throw new RegistrationError(pluginBackendMessages.netboxNotRegistered());
+    if (netbox.fault !== null) throw new RegistrationError(netbox.fault);
     return netbox.config;
   }
 
@@ -117,7 +117,7 @@ export class PluginNetBoxPlace {
 function urlOf(fields: PluginNetBox): string {
   const host = hostOf(fields);
   if (host === null)
-    throw new RegistrationRefusal(pluginBackendMessages.invalidAddress({ name: fields.name }));
+    throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
   const isSecure = fields.port === 443 || fields.verify_ssl !== false;
   return originOf(isSecure ? 'https' : 'http', host, fields.port);
 }

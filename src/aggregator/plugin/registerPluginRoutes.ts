@@ -18,7 +18,7 @@ import type { PluginRecord } from '../store/pluginRecord.ts';
 import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';
-import { RegistrationRefusal } from './registrationRefusal.ts';
+import { RegistrationError } from './registrationRefusal.ts';
 import { registerFullUpdate } from './stages/registerFullUpdate.ts';
 import { registerObjectSync } from './stages/registerObjectSync.ts';
 import { registerStageRoutes } from './stages/registerStageRoutes.ts';
@@ -55,10 +55,10 @@ export function registerPluginRoutes(
     return toRow(record);
   });
   registrar.route(pluginRoutes.registerEndpoint, ({ body }, request) =>
-    refusing(async () => toRow(await endpoints.create(body, changerOf(request)))),
+    mapRegistrationErrors(async () => toRow(await endpoints.create(body, changerOf(request)))),
   );
   registrar.route(pluginRoutes.changeEndpoint, ({ params, body }, request) =>
-    refusing(async () => toRow(await endpoints.change(params.id, body, changerOf(request)))),
+    mapRegistrationErrors(async () => toRow(await endpoints.change(params.id, body, changerOf(request)))),
   );
 
   registrar.route(pluginRoutes.pluginNetBox, async () => {
@@ -68,7 +68,7 @@ export function registerPluginRoutes(
   // Every job starts with this request, and the plugin writes its own records before the first stage.
   const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
     plugin.stages.noteNewJob();
-    return refusing(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
+    return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
   };
   registrar.route(pluginRoutes.registerNetBox, saveNetBox);
   registrar.route(pluginRoutes.changeNetBox, saveNetBox);
@@ -151,11 +151,11 @@ function toNetBoxRow({ id, fields }: PluginRecord): PluginNetBoxRow {
   return { ...pluginNetBoxSchema.parse(fields), id, enabled: fields.enabled !== false };
 }
 
-async function refusing<T>(answer: () => Promise<T>): Promise<T> {
+async function mapRegistrationErrors<T>(answer: () => Promise<T>): Promise<T> {
   try {
     return await answer();
   } catch (error) {
-    if (!(error instanceof RegistrationRefusal)) throw error;
+    if (!(error instanceof RegistrationError)) throw error;
     throw error.code === 'unknown'
       ? ReplyError.detail(404, error.message)
       : ReplyError.application(422, error.message);

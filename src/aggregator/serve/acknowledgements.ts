@@ -122,7 +122,7 @@ export function registerAcknowledgementRoutes(
 
 function tooMany(cluster: string): ReplyError {
   const { alarms, guests } = acknowledgementLimits;
-  return ReplyError.refusal(
+  return ReplyError.rejection(
     409,
     'too_many_acknowledgements',
     apiErrorMessages.tooManyAcknowledgements({ cluster, alarms, guests }),

@@ -11,7 +11,7 @@ import {
   toWireNodeError,
   toWireNodes,
 } from './clusterRows.ts';
-import { refuseOutage } from './outage.ts';
+import { rejectIfAllFailed } from './outage.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rowsOfEach } from './rowsOfEach.ts';
 
@@ -24,7 +24,7 @@ const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
  */
 export function registerClusterRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.clusterStatus, ['status'], (answers) => {
-    refuseOutage(answers, 'status');
+    rejectIfAllFailed(answers, 'status');
     return answers.map(({ clusterName, reader, results: { status } }) =>
       status.state === 'read'
         ? toClusterStatus(clusterName, status, reader)
@@ -32,7 +32,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
     );
   });
   registrar.reference(routes.clusterResources, ['resources'], (answers, _params, { type }) => {
-    refuseOutage(answers, 'resources');
+    rejectIfAllFailed(answers, 'resources');
     const allowedTypes: readonly string[] | null = type === undefined ? null : resourceTypesByFilter[type];
     return rowsOfEach(answers, ({ clusterName, results: readings }) => {
       const failure = failureOf(readings.resources);
@@ -47,7 +47,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
     });
   });
   registrar.reference(routes.nodes, ['nodes'], (answers) => {
-    refuseOutage(answers, 'nodes');
+    rejectIfAllFailed(answers, 'nodes');
     return answers.flatMap(({ clusterName, results: readings }) => {
       const failure = failureOf(readings.nodes);
       const nodes =

@@ -1,5 +1,5 @@
 import { consoleRoutes } from '../../contract/consoles.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { ConsoleService } from '../consoleProxy/consoleService.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import type { ConsoleSockets } from './consoleSockets.ts';
@@ -19,13 +19,13 @@ export function registerConsoleRoutes(
     try {
       return await consoles.open(body, { actor, keyId });
     } catch (error) {
-      throw error instanceof IntentRefusal ? toReplyError(error) : error;
+      throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
     }
   });
 
   registrar.route(consoleRoutes.console, ({ params }, request, reply) => {
     if (!consoles.awaits(params.console_id, identityOf(request).id))
-      throw ReplyError.refusal(404, 'console_unknown', apiErrorMessages.consoleUnknown());
+      throw ReplyError.rejection(404, 'console_unknown', apiErrorMessages.consoleUnknown());
     const isOpened = sockets.accept(request.raw, (socket) => consoles.join(params.console_id, socket));
     if (!isOpened)
       throw ReplyError.detail(426, apiErrorMessages.websocketRequired(), {

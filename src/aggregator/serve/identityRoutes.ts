@@ -6,7 +6,7 @@ import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
 import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { FirstKeyOffer } from '../identity/firstKeyOffer.ts';
-import { isUsable, type KeyChanger, KeyRefusal, type StoredKey } from '../identity/keyRepository.ts';
+import { isUsable, type KeyChanger, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
@@ -93,7 +93,7 @@ function registerKeyRoutes(
     const label = body.label ?? null;
     const named = actorSchema.safeParse(label);
     const actor = body.actor ?? (isPlugin ? 'NetBox' : named.success ? named.data : 'first key');
-    await refusing(() =>
+    await translateErrors(() =>
       keys.bootstrap(
         body.api_key,
         { actor, label, permissions: ['view', isPlugin ? 'netbox_plugin' : 'admin'], expiresAtMs: null },
@@ -107,7 +107,7 @@ function registerKeyRoutes(
 
   registrar.route(identityRoutes.createKey, async ({ body }, request, reply) => {
     const { actor, permissions, label, expires_in_days: days } = body;
-    const { key, stored } = await refusing(() =>
+    const { key, stored } = await translateErrors(() =>
       keys.create(
         {
           actor,
@@ -124,13 +124,13 @@ function registerKeyRoutes(
   });
 
   registrar.route(identityRoutes.rotateKey, async ({ params }, request) => {
-    const { key, stored } = await refusing(() => keys.rotate(params.id, changerOf(request)));
+    const { key, stored } = await translateErrors(() => keys.rotate(params.id, changerOf(request)));
     await ring.refresh();
     return { ...toRow(stored, clock.now()), raw_key: key, note: noteOnPermissions(stored.permissions) };
   });
 
   registrar.route(identityRoutes.revokeKey, async ({ params }, request, reply) => {
-    await refusing(() => keys.revoke(params.id, changerOf(request), true));
+    await translateErrors(() => keys.revoke(params.id, changerOf(request), true));
     await ring.refresh();
     await reply.code(204).send();
   });
@@ -149,11 +149,11 @@ export function changerOf(request: FastifyRequest): KeyChanger {
 }
 
 /** Converts key errors to the format of proxbox-api: a code and a message. */
-async function refusing<T>(change: () => Promise<T>): Promise<T> {
+async function translateErrors<T>(change: () => Promise<T>): Promise<T> {
   try {
     return await change();
   } catch (error) {
-    if (!(error instanceof KeyRefusal)) throw error;
+    if (!(error instanceof KeyChangeError)) throw error;
     throw ReplyError.detail(error.code === 'unknown_key' ? 404 : 409, {
       code: error.code,
       message: error.message,

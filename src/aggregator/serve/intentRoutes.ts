@@ -13,7 +13,7 @@ import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import { toWireDeletion } from '../changes/approvals/deletionView.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { asNetBoxMeans } from '../changes/netBoxWish.ts';
 import { defaultConcurrency } from '../changes/operations/concurrency.ts';
@@ -69,13 +69,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const { intent, streams, renewIdentity } = options;
   const actorOf = (request: FastifyRequest): IntentActor =>
     toActor(identityOf(request), () => renewIdentity(request));
-  const refusing =
+  const translateErrors =
     <Input, Answer>(answer: (input: Input, request: FastifyRequest) => Promise<Answer>) =>
     async (input: Input, request: FastifyRequest): Promise<Answer> => {
       try {
         return await answer(input, request);
       } catch (error) {
-        throw error instanceof IntentRefusal ? toReplyError(error) : error;
+        throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
       }
     };
   /**
@@ -97,7 +97,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.plan,
-    refusing(
+    translateErrors(
       async ({ body }, request) =>
         pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
         intent.plan(intent.chooseCluster(body), actorOf(request), diffsOf(body, request)),
@@ -111,7 +111,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     const runUuid = isPluginKey(identityOf(request))
       ? `${body.run_uuid}.${diffsHash('', diffs).slice(0, 12)}`
       : body.run_uuid;
-    return refusing(async () => {
+    return translateErrors(async () => {
       const plugin = pluginFor(query, request);
       if (plugin !== undefined) {
         const run = await plugin.apply(body, query.wait !== 'false', actorOf(request));
@@ -136,7 +136,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   });
 
   registrar.route(operateRoutes.operate, async ({ body }, request, reply) =>
-    refusing(async () => {
+    translateErrors(async () => {
       const started = await intent.operate.start(intent.chooseCluster(body), actorOf(request), {
         runUuid: body.run_uuid,
         steps: body.steps,
@@ -151,7 +151,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registerPublishedVerbs(registrar, {
     intent,
     actorOf,
-    refusing,
+    translateErrors,
     chooseCluster: async (choice, vmid, request) => {
       const plugin = pluginFor(choice, request);
       return plugin === undefined || choice.endpoint_id === undefined
@@ -162,26 +162,26 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     operateRoutes.check,
-    refusing(async ({ body }, request) => ({
+    translateErrors(async ({ body }, request) => ({
       results: await intent.operate.check(intent.chooseCluster(body), actorOf(request), body.steps),
     })),
   );
 
   registrar.route(
     operateRoutes.optionChoices,
-    refusing(async ({ params, query }) =>
+    translateErrors(async ({ params, query }) =>
       intent.operate.choices(intent.chooseCluster(params), { ...params, chosen: query }),
     ),
   );
 
   registrar.route(
     operateRoutes.drainPlan,
-    refusing(async ({ params }) => intent.operate.drainPlan(intent.chooseCluster(params), params.node)),
+    translateErrors(async ({ params }) => intent.operate.drainPlan(intent.chooseCluster(params), params.node)),
   );
 
   registrar.route(
     intentRoutes.runs,
-    refusing(async ({ query }) => {
+    translateErrors(async ({ query }) => {
       const { runs, nextBefore } = await intent.store.runs.list({
         limit: query.limit ?? defaultLimit,
         ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
@@ -194,18 +194,18 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const findRun = async (uuid: string) => {
     const found = await intent.store.runs.find(uuid);
     if (found === null)
-      throw new IntentRefusal(404, 'run_unknown', apiErrorMessages.runUnknown({ run: uuid }));
+      throw new ChangeRejectedError(404, 'run_unknown', apiErrorMessages.runUnknown({ run: uuid }));
     return found;
   };
 
   registrar.route(
     intentRoutes.run,
-    refusing(async ({ params }) => toWireRun(await findRun(params.run_uuid))),
+    translateErrors(async ({ params }) => toWireRun(await findRun(params.run_uuid))),
   );
 
   registrar.route(intentRoutes.runEvents, async (input, request, reply) => {
     const { params } = input;
-    await refusing(async () => findRun(params.run_uuid))(input, request);
+    await translateErrors(async () => findRun(params.run_uuid))(input, request);
     if (streams.isFull)
       throw ReplyError.application(
         503,
@@ -230,7 +230,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   for (const [row, change] of runChanges)
     registrar.route(
       row,
-      refusing(async ({ params }, request) => {
+      translateErrors(async ({ params }, request) => {
         const actor = actorOf(request);
         requireRunPermissions(actor, await findRun(params.run_uuid));
         return toWireRun(await intent.runs[change](params.run_uuid, actor));
@@ -239,7 +239,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.deletionRequests,
-    refusing(async ({ query }, request) => {
+    translateErrors(async ({ query }, request) => {
       const actor = actorOf(request);
       const limit = query.limit ?? defaultLimit;
       const records = await intent.store.deletions.list({
@@ -259,7 +259,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.createDeletionRequest,
-    refusing(async ({ body }, request) => {
+    translateErrors(async ({ body }, request) => {
       const actor = actorOf(request);
       const record = await intent.deletions.request(intent.chooseCluster(body), actor, {
         vmid: body.vmid,
@@ -276,7 +276,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.deletionRequest,
-    refusing(async ({ params }, request) => {
+    translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
       return wire(await intent.deletions.find(params.id), actor);
     }),
@@ -284,12 +284,12 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.compareDeletion,
-    refusing(async ({ params }) => intent.deletions.compare(params.id)),
+    translateErrors(async ({ params }) => intent.deletions.compare(params.id)),
   );
 
   registrar.route(
     intentRoutes.approveDeletion,
-    refusing(async ({ params, body }, request) => {
+    translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       return wire(await intent.deletions.approve(params.id, actor, body), actor);
     }),
@@ -297,7 +297,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.rejectDeletion,
-    refusing(async ({ params, body }, request) => {
+    translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       return wire(await intent.deletions.reject(params.id, actor, body.reason), actor);
     }),
@@ -305,7 +305,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.executeDeletion,
-    refusing(async ({ params, body }, request) => {
+    translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       if (options.pluginDeletions !== undefined && isPluginKey(identityOf(request)))
         return options.pluginDeletions.carryOut(params.id, body, actor);
@@ -322,7 +322,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     ] as const)
       registrar.route(
         row,
-        refusing(async ({ body: { vmid, node, kind } }, request) => ({
+        translateErrors(async ({ body: { vmid, node, kind } }, request) => ({
           ok: true,
           deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request)),
         })),
@@ -330,7 +330,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.taskLog,
-    refusing(async ({ params }) => intent.taskLog(intent.chooseCluster(params), params.upid)),
+    translateErrors(async ({ params }) => intent.taskLog(intent.chooseCluster(params), params.upid)),
   );
 }
 
@@ -351,6 +351,6 @@ function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>
 }
 
 /** Converts a rejected write to its response: `{reason, detail}` and any extra fields. */
-export function toReplyError(refusal: IntentRefusal): ReplyError {
-  return ReplyError.refusal(refusal.status, refusal.reason, refusal.detail, refusal.extra);
+export function toReplyError(rejection: ChangeRejectedError): ReplyError {
+  return ReplyError.rejection(rejection.status, rejection.reason, rejection.detail, rejection.extra);
 }

@@ -48,7 +48,7 @@ export function registerNetBoxRoutes(
       });
     } catch (error) {
       if (error instanceof NetBoxBusy)
-        throw ReplyError.refusal(409, 'netbox_busy', apiErrorMessages.netboxBusy());
+        throw ReplyError.rejection(409, 'netbox_busy', apiErrorMessages.netboxBusy());
       throw error;
     }
     reply.code(202);

@@ -19,7 +19,7 @@ export function outage(silent: readonly { readonly from: QueriedCluster; readonl
  * Rejects a request if no cluster could be read, as proxbox-api does. The NetBox plugin queries one endpoint at a
  * time and deletes every node that a successful response lacks.
  */
-export function refuseOutage<List extends ClusterList>(
+export function rejectIfAllFailed<List extends ClusterList>(
   answers: readonly ClusterAnswer<List>[],
   list: NoInfer<List>,
 ): void {

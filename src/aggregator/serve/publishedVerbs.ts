@@ -5,7 +5,7 @@ import { type GuestVerb, guestVerbs } from '../../contract/operate/guest/guestVe
 import { type DispatchedVerb, publishedVerbRoutes } from '../../contract/operate/publishedVerbs.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
-import { IntentRefusal } from '../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { readOperatedGuest } from '../changes/operations/operatedGuest.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
@@ -28,7 +28,7 @@ export interface PublishedVerbsOptions {
     request: FastifyRequest,
   ) => Promise<IntentCluster>;
   /** Wraps a handler so that rejections become error responses. */
-  readonly refusing: <Input, Answer>(
+  readonly translateErrors: <Input, Answer>(
     answer: (input: Input, request: FastifyRequest) => Promise<Answer>,
   ) => (input: Input, request: FastifyRequest) => Promise<Answer>;
 }
@@ -71,18 +71,18 @@ function registerVerbsOf(
   options: PublishedVerbsOptions,
 ): void {
   const routes = publishedVerbRoutes[kind];
-  const { intent, actorOf, chooseCluster, refusing } = options;
+  const { intent, actorOf, chooseCluster, translateErrors } = options;
   const { runs } = intent.store;
 
   registrar.route(routes.verb, async (input, request, reply) =>
-    refusing(async ({ params, query, body }: typeof input): Promise<DispatchedVerb> => {
+    translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedVerb> => {
       const { verb, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
       // If the guest cannot be read, the step reports that.
       const guest = await readOperatedGuest(cluster.api, vmid).catch(() => null);
       if (guest !== null && guest.kind !== kind)
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           404,
           'vm_not_found_in_cluster',
           apiErrorMessages.wrongGuestType({ vmid, cluster: cluster.key, type: kind }),
@@ -102,7 +102,7 @@ function registerVerbsOf(
             atOnce: 1,
           })
           .catch((error: unknown) => {
-            throw error instanceof IntentRefusal ? inPublishedWords(error) : error;
+            throw error instanceof ChangeRejectedError ? inPublishedWords(error) : error;
           });
       const item = await dispatched(intent, uuid);
       const preflight =
@@ -136,12 +136,12 @@ function registerVerbsOf(
     const page = await runs.list({ limit: 200 });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
     if (found !== undefined) return found;
-    throw new IntentRefusal(404, 'task_unknown', apiErrorMessages.migrationUnknown({ upid }));
+    throw new ChangeRejectedError(404, 'task_unknown', apiErrorMessages.migrationUnknown({ upid }));
   };
 
   registrar.route(
     routes.cancelMigration,
-    refusing(async ({ params }, request) => {
+    translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
       const found = await runOf(params.upid);
       requireRunPermissions(actor, found);
@@ -152,7 +152,7 @@ function registerVerbsOf(
 
   registrar.route(routes.migrationStream, async (input, request, reply) => {
     const { params } = input;
-    const { run_uuid: uuid } = (await refusing(() => runOf(params.upid))(input, request)).run;
+    const { run_uuid: uuid } = (await translateErrors(() => runOf(params.upid))(input, request)).run;
     reply.hijack();
     streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
   });
@@ -185,14 +185,14 @@ async function dispatched(intent: IntentService, uuid: string): Promise<RunItemR
     };
     owned.add(watchRun(intent, uuid, () => void check().catch(reject)));
     const late = (): void =>
-      reject(new IntentRefusal(504, 'proxmox_timeout', apiErrorMessages.dispatchTimedOut({ run: uuid })));
+      reject(new ChangeRejectedError(504, 'proxmox_timeout', apiErrorMessages.dispatchTimedOut({ run: uuid })));
     owned.add(systemClock.setTimeout(late, dispatchMs));
   });
   return item.finally(() => owned.dispose());
 }
 
-function inPublishedWords({ status, reason, detail, extra }: IntentRefusal): IntentRefusal {
-  return new IntentRefusal(status, publishedReasons[reason] ?? reason, detail, extra);
+function inPublishedWords({ status, reason, detail, extra }: ChangeRejectedError): ChangeRejectedError {
+  return new ChangeRejectedError(status, publishedReasons[reason] ?? reason, detail, extra);
 }
 
 /** Throws a proxbox-api error if the step was not sent to Proxmox or failed there. */
@@ -210,5 +210,5 @@ function requireDispatched(
         : ['permission_denied', 'endpoint_writes_disabled'].includes(word)
           ? 403
           : 400;
-  throw new IntentRefusal(code, word, message ?? apiErrorMessages.operationFailed(), extra);
+  throw new ChangeRejectedError(code, word, message ?? apiErrorMessages.operationFailed(), extra);
 }

@@ -87,7 +87,7 @@ function check(text: string, limits: SizeLimits): void {
               levels.map((one) => one.at),
             );
           level.keys.add(key);
-          if (level.limits.refuses(key)) unknownFields += 1;
+          if (level.limits.rejects(key)) unknownFields += 1;
           if (unknownFields > maxUnknownFields)
             throw new JsonError(
               'unrecognized_keys',

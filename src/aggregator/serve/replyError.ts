@@ -35,7 +35,7 @@ export class ReplyError extends Error {
   }
 
   /** `{reason, detail, …}`: a rejected write. */
-  static refusal(
+  static rejection(
     status: number,
     reason: string,
     detail: string,
@@ -71,7 +71,7 @@ function bounded(detail: unknown): unknown {
 
 /** Returns the 403 for a valid key that lacks a permission. */
 export function permissionMissing(permission: Permission): ReplyError {
-  return ReplyError.refusal(403, 'permission_missing', apiErrorMessages.permissionMissing({ permission }));
+  return ReplyError.rejection(403, 'permission_missing', apiErrorMessages.permissionMissing({ permission }));
 }
 
 /** Returns the 404 for an unknown route. The proxbox-api routes never use 404 for missing data. */

@@ -1,5 +1,5 @@
 import { settingsRoutes } from '../../contract/intent/settings.ts';
-import { type Settings, SettingsRefusal, type SettingsRepository } from '../store/settingsRepository.ts';
+import { type Settings, SettingsChangeError, type SettingsRepository } from '../store/settingsRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { changerOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
@@ -37,7 +37,7 @@ export function registerSettingsRoutes(
     try {
       return toWire(await settings.change(body, changerOf(request)), clusters);
     } catch (error) {
-      if (error instanceof SettingsRefusal) throw ReplyError.refusal(403, error.code, error.message);
+      if (error instanceof SettingsChangeError) throw ReplyError.rejection(403, error.code, error.message);
       throw error;
     }
   });

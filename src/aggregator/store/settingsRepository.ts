@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import { type IntentSettingsPatch, writesPhrase } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { RefusedChange } from '../audit/refusedChange.ts';
+import { ChangeRejectedError } from '../audit/refusedChange.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
 import { storedJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
@@ -23,10 +23,10 @@ type Stored = z.infer<typeof storedSchema>;
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
 
 /** A rejected settings change. `code` is stable. */
-export class SettingsRefusal extends RefusedChange {
+export class SettingsChangeError extends ChangeRejectedError {
   readonly code: 'typed_confirmation_missing' | 'self_approval_forbidden';
 
-  constructor(code: SettingsRefusal['code'], message: string) {
+  constructor(code: SettingsChangeError['code'], message: string) {
     super(message);
     this.code = code;
   }
@@ -69,12 +69,12 @@ export function settingsRepository(
         // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
         const isWrong = phrase !== undefined && phrase !== '' && phrase !== writesPhrase;
         if (isWrong || (named.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
-          throw new SettingsRefusal(
+          throw new SettingsChangeError(
             'typed_confirmation_missing',
             storeMessages.confirmationMissing({ phrase: writesPhrase }),
           );
         if (forbidsSelfApproval && named.intent_apply_authorization_self_approve_allowed === true)
-          throw new SettingsRefusal('self_approval_forbidden', storeMessages.selfApprovalForbidden());
+          throw new SettingsChangeError('self_approval_forbidden', storeMessages.selfApprovalForbidden());
         await write(on, named, { updated_at_ms: clock.now(), updated_by: by.actor });
         return read(on);
       });

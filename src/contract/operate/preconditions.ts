@@ -39,7 +39,7 @@ interface Requirements {
    * disarmed in ignore mode.
    */
   readonly needsHa?: 'always' | 'ifManaged';
-  readonly isRefusedInHaError?: boolean;
+  readonly isBlockedByHaError?: boolean;
   /** Guest locks that the operation ignores. */
   readonly despiteLock: string | undefined;
 }
@@ -49,7 +49,7 @@ const haMove: Requirements = {
   quorum: 'always',
   needsNode: true,
   needsHa: 'always',
-  isRefusedInHaError: true,
+  isBlockedByHaError: true,
   despiteLock: undefined,
 };
 const nodePower: Requirements = { quorum: 'never', despiteLock: 'any' };
@@ -58,7 +58,7 @@ const requirementsByVerb: Readonly<Partial<Record<VerbName, Requirements>>> = {
   add_to_ha: { ...haConfiguration, needsHa: 'always' },
   // Whether the error state blocks it depends on the requested state.
   set_ha_state: { ...haConfiguration, needsHa: 'always' },
-  change_ha_resource: { ...haConfiguration, isRefusedInHaError: true },
+  change_ha_resource: { ...haConfiguration, isBlockedByHaError: true },
   migrate_with_ha: haMove,
   relocate_with_ha: haMove,
   reboot_node: nodePower,
@@ -70,7 +70,7 @@ function requirementsOf(verb: VerbName): Requirements {
   if (!isGuestVerb(verb)) return requirementsByVerb[verb] ?? haConfiguration;
   const { needsQuorum = 'always', isHandedToHa, despiteLock } = declarationOf(verb);
   const throughHa =
-    isHandedToHa === true ? ({ needsHa: 'ifManaged', isRefusedInHaError: true } as const) : {};
+    isHandedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
   return { quorum: needsQuorum, needsNode: true, despiteLock, ...throughHa };
 }
 
@@ -82,13 +82,13 @@ export function operationBlocker(
   verb: VerbName,
   { isQuorate, disarmed, guest }: OperationConditions,
 ): OperationBlocker | null {
-  const { quorum, needsNode, needsHa, isRefusedInHaError, despiteLock } = requirementsOf(verb);
+  const { quorum, needsNode, needsHa, isBlockedByHaError, despiteLock } = requirementsOf(verb);
   const isHaInControl = guest?.isHaManaged === true && disarmed?.mode !== 'ignore';
   if (needsNode === true && guest?.offlineNode != null)
     return { code: 'node_offline', node: guest.offlineNode };
   if (isQuorate === false && (quorum === 'always' || (quorum === 'ofHa' && isHaInControl)))
     return { code: 'no_quorum' };
-  if (isRefusedInHaError === true && guest?.haState === 'error' && disarmed?.mode !== 'ignore')
+  if (isBlockedByHaError === true && guest?.haState === 'error' && disarmed?.mode !== 'ignore')
     return { code: 'ha_error' };
   if (disarmed != null && (needsHa === 'always' || (needsHa === 'ifManaged' && isHaInControl)))
     return { code: 'ha_disarmed', ...disarmed };

@@ -81,10 +81,10 @@ function lossAlarm(scene: ClusterScene): Alarm {
   const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
   const unseenGuests = guestsOn(scene, lost).length;
   const node = quorum.answeringNode;
-  const refused = refusedSides(quorum);
+  const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
     ...saidBy(context.quorum),
-    ...(refused === null ? {} : { nextStep: refused.nextStep }),
+    ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
     cost:
@@ -98,7 +98,7 @@ function lossAlarm(scene: ClusterScene): Alarm {
         : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
       ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
       ...resetText(scene, online),
-      ...(refused === null ? [] : [refused.caveat]),
+      ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
     actions: lost.length === 0 ? [] : [wakeButton(lost.map((name) => source.nodeId(entry.id, name)))],
@@ -155,19 +155,19 @@ function resetText(scene: ClusterScene, nodes: readonly string[]): string[] {
   ];
 }
 
-const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);
+const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);
 
 /**
  * Describes the nodes that are reachable but could not be queried because of their certificate or the token; `null`
  * if there are none. They may hold the majority, in which case the cluster is still running without the connected
  * node.
  */
-function refusedSides({ views }: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
+function describeRejectedNodes({ views }: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
   const nodesWhere = (isSo: (code: string) => boolean): string[] =>
     views.flatMap(({ node, endpoint, quorate, error }) =>
       quorate === null && error !== null && isSo(error.code) ? [nameText(node ?? endpoint)] : [],
     );
-  const byUs = nodesWhere((code) => refusedCertificate.has(code));
+  const byUs = nodesWhere((code) => certificateErrorCodes.has(code));
   const byThem = nodesWhere((code) => code === 'unauthorized');
   if (byUs.length + byThem.length === 0) return null;
   const nodes = [...byUs, ...byThem].join(', ');

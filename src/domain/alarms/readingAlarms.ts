@@ -6,7 +6,7 @@ import { defaultTimedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/connectedRecords.ts';
 import { unreadParts } from '../model/unreadParts.ts';
 import { failureState } from '../states/failureStates.ts';
-import { connectionStateView, isRefusal } from '../states/freshnessStates.ts';
+import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { type Alarm, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
@@ -64,17 +64,17 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
       actions: [testButton(connection)],
     });
   const { what, why, next, buttons } = explain(error, connection, nowMs, isServers ? undefined : record.name);
-  const isRefused = isRefusal(error.code);
+  const isRejected = isRejection(error.code);
   const state = failureState(error, null, nowMs);
   return clusterAlarm(entry, {
     ...common,
-    kind: isRefused ? 'connection' : 'unreachable',
-    tone: isRefused ? toneOf(error) : 'fail',
+    kind: isRejected ? 'connection' : 'unreachable',
+    tone: isRejected ? toneOf(error) : 'fail',
     icon: state.icon,
-    what: isRefused ? labelMessage(state) : messages.unreachable,
-    ...(isRefused ? { timedWhat: defaultTimedText(state.label) } : {}),
-    sinceMs: isRefused ? null : (readAtMs ?? failedSinceMs(scene)),
-    meaning: [isServers || isRefused ? '' : silenceText(record), what, why ?? '', shown]
+    what: isRejected ? labelMessage(state) : messages.unreachable,
+    ...(isRejected ? { timedWhat: defaultTimedText(state.label) } : {}),
+    sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(scene)),
+    meaning: [isServers || isRejected ? '' : silenceText(record), what, why ?? '', shown]
       .filter((part) => part !== '')
       .join(' '),
     nextStep: next,
@@ -128,7 +128,7 @@ function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): Fl
   if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
   const { error } = state;
   const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
-  return isBrief && !isRefusal(error.code) ? null : error;
+  return isBrief && !isRejection(error.code) ? null : error;
 }
 
 /** The lists that report nodes and HA resources. */
@@ -196,7 +196,7 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     subject: null,
     ...alarmTextFields(labelMessage(view), messages.clustersNotMonitored),
     timedWhat: defaultTimedText(view.label),
-    sinceMs: isRefusal(state.error.code) ? null : state.error.sinceMs,
+    sinceMs: isRejection(state.error.code) ? null : state.error.sinceMs,
     meaning: [text.what, text.why ?? ''].filter((part) => part !== '').join(' '),
     nextStep: text.next,
     actions: text.buttons,

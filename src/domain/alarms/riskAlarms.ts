@@ -1,7 +1,7 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
-import { isRefused } from '../../ha/prediction/clusterPicture.ts';
+import { isRejected } from '../../ha/prediction/clusterPicture.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
@@ -33,7 +33,7 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
         tone: 'warn',
         about: id,
         subject: haAlarmMessages.rule({ name: nameText(rule.name) }),
-        what: isRefused(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
+        what: isRejected(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
         cost: ruleImpact(guests),
         namesGuestInHeadline: guests.length === 1,
         guests,

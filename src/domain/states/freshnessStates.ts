@@ -32,7 +32,7 @@ const lateLimitMs = 60_000;
 export function dataAge(cluster: Cluster, connection: ConnectionView, nowMs: number): DataAge {
   const readAtMs = lastReadMs(cluster, connection);
   if (readAtMs === null) return 'never';
-  if (clusterRefusal(cluster) !== null) return 'stale';
+  if (clusterRejection(cluster) !== null) return 'stale';
   if (cluster.freshness.consecutiveFailures >= 2) return 'stale';
   return ageOf(readAtMs, cluster, connection, nowMs);
 }
@@ -68,10 +68,10 @@ function pollIntervalMs(cluster: Cluster, state: ConnectionState): number {
 /** Returns the freshness of a cluster's data, or the failure that prevents updates. */
 export function freshnessState(cluster: Cluster, connection: ConnectionView, nowMs: number): StateView {
   const { state } = connection;
-  if ((state.kind === 'waiting' || state.kind === 'halted') && isRefusal(state.error.code))
+  if ((state.kind === 'waiting' || state.kind === 'halted') && isRejection(state.error.code))
     return connectionStateView(state, nowMs);
-  const refusal = clusterRefusal(cluster);
-  if (refusal !== null) return failureState(refusal, null, nowMs);
+  const rejection = clusterRejection(cluster);
+  if (rejection !== null) return failureState(rejection, null, nowMs);
   const readAtMs = lastReadMs(cluster, connection);
   const age = dataAge(cluster, connection, nowMs);
   if (readAtMs === null) return neverReadState(cluster, state);
@@ -166,13 +166,13 @@ function pollingState(intervalMs: number): StateView {
  * Returns the error if the last request to a cluster was rejected, for example because of an expired token or a
  * changed certificate. Such an error persists until the user fixes it, so it is reported immediately.
  */
-export function clusterRefusal(cluster: Cluster): FleetError | null {
+export function clusterRejection(cluster: Cluster): FleetError | null {
   const { error, consecutiveFailures } = cluster.freshness;
-  return error !== null && consecutiveFailures > 0 && isRefusal(error.code) ? error : null;
+  return error !== null && consecutiveFailures > 0 && isRejection(error.code) ? error : null;
 }
 
 /** Whether an error is a rejection. Rejections are reported immediately, even while the data is still fresh. */
-export function isRefusal(code: FleetErrorCode): boolean {
+export function isRejection(code: FleetErrorCode): boolean {
   return (
     code === 'unauthorized' ||
     code === 'forbidden' ||

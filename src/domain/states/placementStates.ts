@@ -2,7 +2,7 @@ import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isRefused } from '../../ha/prediction/clusterPicture.ts';
+import { isRejected } from '../../ha/prediction/clusterPicture.ts';
 import { placementStateMessages as messages } from './placementStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
@@ -13,7 +13,7 @@ const maxViolationsShown = 3;
 export function ruleState(rule: HaRule, violations: readonly string[] = []): StateView {
   if (rule.disabled === true)
     return stateView(messages.disabled, 'off', 'circle-slash', messages.disabledExplanation());
-  if (isRefused(rule)) return ignoredRuleState(rule);
+  if (isRejected(rule)) return ignoredRuleState(rule);
   if (rule.disabled === null)
     return stateView(
       messages.statusUnknown,

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { OperateRefusal } from '../../ui/operations/operateGate.ts';
+import type { OperationRejection } from '../../ui/operations/operateGate.ts';
 import { gateOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
@@ -80,7 +80,7 @@ class SearchPick implements Disposable {
     const query = [this.#narrowing, this.#pick.value].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
     const operation = this.#operation;
-    const whyOff = (id: string): OperateRefusal | null =>
+    const whyOff = (id: string): OperationRejection | null =>
       operation === undefined ? null : gateOf(this.#model, id)(operation);
     const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, whyOff);
     const hint = this.#addresses.hint;

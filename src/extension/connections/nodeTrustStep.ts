@@ -49,7 +49,7 @@ export async function nodeTrustStep(
     const outcome = await probe();
     const tried = outcome.state === 'reached' ? outcome.clusters[0] : undefined;
     if (tried !== undefined) {
-      await settleRefused(draft, tried, nodes);
+      await promptForRejectedCertificates(draft, tried, nodes);
       leaveOutUnreachable(draft, tried, nodes);
       return 'next';
     }
@@ -123,16 +123,16 @@ function fingerprintRow({ node, address }: ClusterNode): readonly [label: string
 }
 
 /** Prompts once for all nodes whose custom certificates are not signed by a trusted CA. */
-async function settleRefused(
+async function promptForRejectedCertificates(
   draft: ConnectionDraft,
   { name, endpoints }: ProbedCluster,
   nodes: readonly ClusterNode[],
 ): Promise<void> {
-  const refused = endpoints.flatMap(({ address, error }) =>
+  const rejected = endpoints.flatMap(({ address, error }) =>
     error?.certificate ? [{ address, fingerprint: error.certificate.fingerprint256 }] : [],
   );
-  if (refused.length === 0) return;
-  const rows = refused.map(({ address, fingerprint }): [string, string] => {
+  if (rejected.length === 0) return;
+  const rows = rejected.map(({ address, fingerprint }): [string, string] => {
     const reported = nodes.find((candidate) => isEndpoint(candidate.address, address))?.node.fingerprint256;
     return [
       address,
@@ -141,7 +141,7 @@ async function settleRefused(
   });
   if (!(await confirmFingerprints(name, rows))) return;
   draft.nodes = draft.nodes.map((node) => {
-    const offered = refused.find(({ address }) => isEndpoint(node, address));
+    const offered = rejected.find(({ address }) => isEndpoint(node, address));
     return offered === undefined ? node : pinned(node, offered.fingerprint);
   });
 }

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { RefusedByServer } from '../../client/contractCalls.ts';
+import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
-import { type ConsoleSubject, consoleRefusal, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
+import { type ConsoleSubject, consoleRejection, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
 import { OperatorError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';
@@ -37,11 +37,11 @@ export async function openConsole(
   const { services, poller } = views;
   const subject = consoleSubject(services.model, recordId);
   if (subject === null) throw new OperatorError(consoleTabMessages.targetNotFound());
-  const refusal = consoleRefusal(services.model, subject, poller.snapshot(subject.connectionId));
+  const rejection = consoleRejection(services.model, subject, poller.snapshot(subject.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
-  if (refusal !== null && refusal.remedy === null)
+  if (rejection !== null && rejection.remedy === null)
     throw new OperatorError(
-      consoleTabMessages.unavailable({ name: subject.title, reason: refusal.sentence }),
+      consoleTabMessages.unavailable({ name: subject.title, reason: rejection.sentence }),
     );
   const host = hostOf(services, subject, display);
   try {
@@ -51,7 +51,7 @@ export async function openConsole(
     if (console.display === 'screen') openScreen(services, host, console);
     else openTerminal(host, console);
   } catch (error) {
-    const remedy = error instanceof RefusedByServer ? remedies[error.reason ?? ''] : undefined;
+    const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
     const sentence = intentSentence(error, subject.connectionName);
     if (remedy === undefined) throw new OperatorError(sentence);
     await offerRemedy(subject, sentence, remedy);

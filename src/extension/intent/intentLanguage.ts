@@ -135,8 +135,8 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent)
     );
     return lenses;
   }
-  const [refusal] = session.refusals();
-  if (refusal === undefined)
+  const [rejection] = session.blockers();
+  if (rejection === undefined)
     lenses.push(
       lens(
         `$(play) ${page.apply?.label ?? intentCommandMessages.apply()}…`,
@@ -147,9 +147,9 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent)
   else
     lenses.push(
       lens(
-        intentCommandMessages.applyUnavailable({ reason: refusal.short }),
+        intentCommandMessages.applyUnavailable({ reason: rejection.short }),
         'proxbox.intent.apply',
-        refusal.sentence,
+        rejection.sentence,
       ),
     );
   if (session.plan !== null)

@@ -1,6 +1,6 @@
-import { RefusedByServer } from '../../client/contractCalls.ts';
+import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
-import { IntentRefused, type OperatePort } from '../../ui/changes/intentPort.ts';
+import { IntentRejectedError, type OperatePort } from '../../ui/changes/intentPort.ts';
 import type { Services } from '../services.ts';
 
 /**
@@ -16,8 +16,8 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
       return await pending;
     } catch (error) {
       const sentence = intentSentence(error, setting.name);
-      throw error instanceof RefusedByServer
-        ? new IntentRefused(sentence, error.reason)
+      throw error instanceof ServerRejectionError
+        ? new IntentRejectedError(sentence, error.reason)
         : new Error(sentence, { cause: error });
     }
   };

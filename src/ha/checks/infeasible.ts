@@ -1,6 +1,6 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { type ClusterSnapshot, isRefused } from '../prediction/clusterPicture.ts';
+import { type ClusterSnapshot, isRejected } from '../prediction/clusterPicture.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
@@ -24,8 +24,8 @@ const conflictTexts = (check: RuleCheck): ConflictTexts => ({
  * Proxmox reports.
  */
 export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAnalysis): Finding[] {
-  const refusals = new Map(
-    snapshot.rules.filter(isRefused).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
+  const proxmoxErrors = new Map(
+    snapshot.rules.filter(isRejected).map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
   );
   const explained = new Set<string>();
   const found = conflicts.map((conflict): Finding => {
@@ -34,7 +34,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
     const subjects = ids.map((id) => ruleSubject(id, snapshot));
     for (const id of ids) explained.add(id);
     const { title, why, nextStep } = conflictTexts(check);
-    const reported = ids.map((id) => refusals.get(id) ?? '').find((text) => text !== '');
+    const reported = ids.map((id) => proxmoxErrors.get(id) ?? '').find((text) => text !== '');
     return {
       id: `rule-infeasible/${check}/${[...ids].sort().join('/')}`,
       code: 'rule-infeasible',
@@ -55,7 +55,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       }),
     };
   });
-  const others = [...refusals].filter(([name]) => !explained.has(name));
+  const others = [...proxmoxErrors].filter(([name]) => !explained.has(name));
   return [
     ...found,
     ...others.map(

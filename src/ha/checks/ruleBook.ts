@@ -1,5 +1,5 @@
 import { avoidsNodes, weighingUnknown } from '../prediction/choiceDoubts.ts';
-import { type ClusterSnapshot, configOf, isRefused, sectionsOf } from '../prediction/clusterPicture.ts';
+import { type ClusterSnapshot, configOf, isRejected, sectionsOf } from '../prediction/clusterPicture.ts';
 import { tiedTo, type UnclearRule, unclearRules } from '../prediction/unclearRules.ts';
 import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
@@ -35,11 +35,11 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
     all,
   );
   const conflicts = findConflicts(all, snapshot.nodes.length);
-  const refused = new Set(snapshot.rules.filter(isRefused).map(({ name }) => name));
+  const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));
   const leftOut = new Set(conflicts.flatMap((conflict) => conflict.rules));
   const inForce = all.filter(
     (rule) =>
-      !leftOut.has(rule) && !refused.has(rule.id) && ![...rule.resources].some((sid) => unclear.has(sid)),
+      !leftOut.has(rule) && !rejected.has(rule.id) && ![...rule.resources].some((sid) => unclear.has(sid)),
   );
   return {
     inForce,

@@ -55,7 +55,7 @@ export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
 }
 
 /** Returns whether Proxmox reports that HA ignores a rule. */
-export function isRefused({ disabled, errors }: Pick<HaRule, 'disabled' | 'errors'>): boolean {
+export function isRejected({ disabled, errors }: Pick<HaRule, 'disabled' | 'errors'>): boolean {
   return disabled !== true && Object.keys(errors).length > 0;
 }
 

@@ -4,7 +4,7 @@ import type { ConsideredRule } from '../../contract/model/placementExplanation.t
 import { checkMessages } from '../checks/checkMessages.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
-import { type ClusterSnapshot, isRefused } from './clusterPicture.ts';
+import { type ClusterSnapshot, isRejected } from './clusterPicture.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 
@@ -93,7 +93,7 @@ function sayOf(
 
 function whyIgnored(rule: HaRule, isBad: boolean): string | null {
   if (rule.disabled) return explanationMessages.ruleDisabled();
-  const reported = isRefused(rule) ? Object.values(rule.errors).flat() : [];
+  const reported = isRejected(rule) ? Object.values(rule.errors).flat() : [];
   if (reported.length > 0) return explanationMessages.ruleRejected({ errors: reported.join(' ') });
   return isBad ? explanationMessages.ruleInfeasible() : null;
 }

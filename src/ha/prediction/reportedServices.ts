@@ -3,7 +3,7 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from '../haRecords
 import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findBadRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
-import { type ClusterSnapshot, configOf, isRefused, recordOf, sectionsOf } from './clusterPicture.ts';
+import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterPicture.ts';
 import { reportedFailback } from './reportedFailback.ts';
 import { loadFigures } from './reportedLoad.ts';
 import { tiedTo, unclearRules } from './unclearRules.ts';
@@ -50,9 +50,9 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     records[sid] = isRunning ? { ...record, running: 1 } : record;
   }
   const sections = sectionsOf(snapshot);
-  const refused = new Set(snapshot.rules.filter(isRefused).map(({ name }) => name));
+  const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));
   const all = [...readRules(sections.rules), ...rulesOfGroups(sections.groups, configs)];
-  const counted = all.filter(({ id }) => !refused.has(id));
+  const counted = all.filter(({ id }) => !rejected.has(id));
   const bad = findBadRules(counted, snapshot.nodes.length);
   const rules = compileFeasible(
     counted.filter((rule) => !bad.has(rule)),
@@ -63,7 +63,7 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     records,
     configs,
     rules,
-    leftOut: new Set([...refused, ...[...bad].map(({ id }) => id)]),
+    leftOut: new Set([...rejected, ...[...bad].map(({ id }) => id)]),
     unclear: tiedTo(
       unclearRules(snapshot).flatMap(({ sids }) => sids),
       all,

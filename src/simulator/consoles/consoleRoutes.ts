@@ -48,7 +48,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
     privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
     rules: shellRules,
     handle(context) {
-      if (!context.view.cluster.release.tokenTerminals.includes('node')) refuseToken(context.user);
+      if (!context.view.cluster.release.tokenTerminals.includes('node')) rejectToken(context.user);
       return open(context, 'terminal', `/nodes/${pathNode(context).name}`, 'vncshell', '');
     },
   },
@@ -60,14 +60,14 @@ export const consoleRoutes: readonly WriteRoute[] = [
       privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
       rules: { ...shellRules, ...vncRules },
       handle({ user }) {
-        refuseToken(user);
+        rejectToken(user);
         throw new PveError(501, `The simulator has no ${shell}\n`);
       },
     }),
   ),
 ];
 
-function refuseToken(user: string): void {
+function rejectToken(user: string): void {
   if (user.includes('!')) throw new PveError(500, `value '${user}' does not look like a valid user name\n`);
 }
 

@@ -64,7 +64,7 @@ export class ConsoleSockets {
       ticket = this.#ticketFor(request, path, query);
     } catch (error) {
       if (!(error instanceof PveError)) throw error;
-      refuse(socket, error);
+      reject(socket, error);
       return error.status;
     }
     if (ticket === 'silent') {
@@ -178,7 +178,7 @@ function requirePrivilege(
     throw new PveError(403, `Permission check failed (${path}, ${privilege})\n`);
 }
 
-function refuse(socket: Duplex, { status, message, errors, body }: PveError): void {
+function reject(socket: Duplex, { status, message, errors, body }: PveError): void {
   const answer =
     body === 'none' ? '' : JSON.stringify({ data: null, message, ...(errors === null ? {} : { errors }) });
   socket.end(

@@ -42,7 +42,7 @@ export function applyChange(
     if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
     for (const key of change.deletions) deleteKey(context, guest, node, key, log);
     const stored = storeSettings(context, guest, node, nowMs, change.settings);
-    const refused = refusedSetting(context, guest, stored);
+    const refused = rejectedSetting(context, guest, stored);
     if (refused !== null && guest.type === 'lxc') throw refused.error;
     for (const [key, value] of stored) if (key !== refused?.key) applySetting(guest, key, value);
     if (refused !== null) throw refused.error;
@@ -150,7 +150,7 @@ function storeSettings(
 }
 
 /** Returns the setting that an injected fault rejects. */
-function refusedSetting(
+function rejectedSetting(
   { live }: WriteContext,
   { type, vmid, startedAtMs }: GuestWorld,
   stored: ReadonlyMap<string, string>,

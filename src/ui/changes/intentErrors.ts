@@ -1,12 +1,12 @@
 import { plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
-import { RefusedByServer } from '../../client/contractCalls.ts';
+import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { errorSentence } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
 export function intentSentence(error: unknown, connectionName: string): string {
-  if (error instanceof RefusedByServer) return `${plainText(connectionName, 60)}: ${error.message}`;
+  if (error instanceof ServerRejectionError) return `${plainText(connectionName, 60)}: ${error.message}`;
   const failure = toFleetError(error);
   if (failure.code === 'notOffered')
     return changeTextMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });

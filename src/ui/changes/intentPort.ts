@@ -50,7 +50,7 @@ export interface RunHandlers {
 }
 
 /** Thrown when the server received a request and rejected it, so no changes were made. */
-export class IntentRefused extends Error {
+export class IntentRejectedError extends Error {
   /** A stable code such as `plan_expired`; `null` if the server sent none. */
   readonly reason: string | null;
 

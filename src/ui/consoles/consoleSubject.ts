@@ -4,7 +4,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';
+import { type OperationRejection, checkWriteAccess } from '../operations/operateGate.ts';
 import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
 /** A guest or node whose console can be opened. */
@@ -21,9 +21,9 @@ export interface ConsoleSubject {
 }
 
 /** The reason why a console cannot be opened, and the action that would fix it. */
-export interface ConsoleRefusal {
+export interface ConsoleRejection {
   readonly sentence: string;
-  readonly remedy: OperateRefusal['remedy'] | 'start';
+  readonly remedy: OperationRejection['remedy'] | 'start';
 }
 
 /** Returns the console target for a node, a guest or an HA resource, or `null` for any other record. */
@@ -48,11 +48,11 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
 }
 
 /** Checks on the client whether a console can be opened. The server checks again. */
-export function consoleRefusal(
+export function consoleRejection(
   model: FleetModel,
   { id, cluster }: ConsoleSubject,
   snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
-): ConsoleRefusal | null {
+): ConsoleRejection | null {
   const guest = model.guest(id);
   if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };
   if (snapshot?.isOffered === true && snapshot.me?.consoles_available === false)
@@ -60,8 +60,8 @@ export function consoleRefusal(
       sentence: consoleTargetMessages.unsupported({ connection: snapshot.connectionName }),
       remedy: null,
     };
-  const refusal = operateRefusal(snapshot, cluster, 'open_console');
-  if (refusal !== null) return refusal;
+  const rejection = checkWriteAccess(snapshot, cluster, 'open_console');
+  if (rejection !== null) return rejection;
   return guest?.status === 'stopped'
     ? { sentence: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
     : null;

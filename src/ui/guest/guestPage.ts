@@ -7,7 +7,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
+import { consoleRejection, consoleSubject } from '../consoles/consoleSubject.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -205,7 +205,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { model } = this.#surroundings;
     const subject = consoleSubject(model, this.about);
     if (subject === null) return null;
-    return consoleRefusal(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
+    return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -3,7 +3,7 @@ import { haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
-import type { OperateRefusal } from './operateGate.ts';
+import type { OperationRejection } from './operateGate.ts';
 import { gateOf, type OperationCommand } from './whyOff.ts';
 
 /** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
@@ -20,7 +20,7 @@ const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, read
 
 interface DisabledCommand {
   readonly command: OperationCommand;
-  readonly refusal: OperateRefusal;
+  readonly rejection: OperationRejection;
 }
 
 /**
@@ -34,9 +34,9 @@ function disabledCommands(
   const gate = gateOf(model, id);
   return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
     const fit = commands
-      .map((command) => ({ order: command, refusal: gate(command) }))
-      .filter(({ refusal }) => refusal?.reason !== 'unfit');
-    const held = fit.flatMap(({ order: command, refusal }) => (refusal === null ? [] : [{ order: command, refusal }]));
+      .map((command) => ({ order: command, rejection: gate(command) }))
+      .filter(({ rejection }) => rejection?.reason !== 'unfit');
+    const held = fit.flatMap(({ order: command, rejection }) => (rejection === null ? [] : [{ order: command, refusal: rejection }]));
     return { group, held, isAll: held.length > 0 && held.length === fit.length };
   });
 }
@@ -48,7 +48,7 @@ function disabledCommands(
 export function offTags(model: FleetModel, id: string): string[] {
   const tags = disabledCommands(model, id).flatMap(({ group, held, isAll }) => [
     ...(isAll ? [`off_${group}`] : held.map(({ command }) => `off_${command}`)),
-    ...held.map(({ refusal }) => `why_${refusal.reason}`),
+    ...held.map(({ rejection }) => `why_${rejection.reason}`),
   ]);
   return [...new Set(tags)];
 }
@@ -57,8 +57,8 @@ export function offTags(model: FleetModel, id: string): string[] {
 export function offSentences(model: FleetModel, id: string): string[] {
   const all = disabledCommands(model, id);
   const sentences = new Map<string, string[]>();
-  for (const { command, refusal } of all.flatMap(({ held }) => held))
-    sentences.set(refusal.sentence, [...(sentences.get(refusal.sentence) ?? []), commandTitle(command)]);
+  for (const { command, rejection } of all.flatMap(({ held }) => held))
+    sentences.set(rejection.sentence, [...(sentences.get(rejection.sentence) ?? []), commandTitle(command)]);
   const isWhole = sentences.size === 1 && all.every(({ isAll }) => isAll);
   return [...sentences].map(([sentence, titles]) =>
     isWhole

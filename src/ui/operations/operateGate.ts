@@ -25,27 +25,27 @@ export type OffReason =
   | 'unfit';
 
 /** The reason why an operation cannot run, and the action that resolves it, if any. */
-export interface OperateRefusal {
+export interface OperationRejection {
   readonly reason: OffReason;
   readonly sentence: string;
   readonly remedy: 'turnOnWrites' | null;
 }
 
 /** Checks whether the user may make changes to a cluster. Returns `null` if so, or if only the server can decide. */
-export function operateRefusal(
+export function checkWriteAccess(
   rights: Rights | undefined,
   cluster: string,
   permission: Permission = 'operate_guests',
-): OperateRefusal | null {
+): OperationRejection | null {
   const me = rights?.me ?? null;
   if (rights?.isOffered === false)
-    return refusal(
+    return rejection(
       'notPermitted',
       changeTextMessages.serverIsReadOnly({ connection: rights.connectionName }),
     );
   if (rights === undefined || me === null) return null;
   if (!me.permissions.includes(permission))
-    return refusal(
+    return rejection(
       'notPermitted',
       availabilityMessages.missingPermission({ connection: rights.connectionName, permission }),
     );
@@ -59,7 +59,7 @@ export function operateRefusal(
 }
 
 /** Creates a rejection without a remedy. */
-export function refusal(reason: OffReason, sentence: string): OperateRefusal {
+export function rejection(reason: OffReason, sentence: string): OperationRejection {
   return { reason, sentence, remedy: null };
 }
 
@@ -72,33 +72,33 @@ export function isHaVerb(verb: string): verb is HaResourceVerb {
 }
 
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
-export function privilegeRefusal(
+export function checkPrivileges(
   verb: VerbName,
   { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
-): OperateRefusal | null {
+): OperationRejection | null {
   if (missingPrivileges.length === 0) return null;
   const lacking = requiredPrivileges(verb, { vmid: null, node: null }).find(({ privileges }) =>
     privileges.every((privilege) => missingPrivileges.includes(privilege)),
   );
   return lacking === undefined
     ? null
-    : refusal(
+    : rejection(
         'notPermitted',
         availabilityMessages.missingPrivilege({ privilege: lacking.privileges[0] ?? '', path: lacking.path }),
       );
 }
 
 /** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */
-export function haRefusal(
+export function checkHaAvailable(
   cluster: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'missingPrivileges'>>,
-): OperateRefusal | null {
+): OperationRejection | null {
   return cluster.quorum.state === 'notQuorate'
-    ? refusal('noQuorum', availabilityMessages.haNeedsQuorum())
-    : privilegeRefusal('arm_ha', cluster);
+    ? rejection('noQuorum', availabilityMessages.haNeedsQuorum())
+    : checkPrivileges('arm_ha', cluster);
 }
 
 /** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
-export function guestRefusal(verb: GuestRowVerb, guest: Guest): string | null {
+export function inapplicableReason(verb: GuestRowVerb, guest: Guest): string | null {
   const { template, status, kind, haManaged } = guest;
   const declared = isHaVerb(verb) ? null : declarationOf(verb);
   if (template && declared?.isForTemplates !== true) return availabilityMessages.isTemplate();
@@ -121,7 +121,7 @@ export interface GuestPlace
 }
 
 /** The rejection for operations that require quorum. */
-export const noQuorum: OperateRefusal = refusal('noQuorum', availabilityMessages.noQuorum());
+export const noQuorum: OperationRejection = rejection('noQuorum', availabilityMessages.noQuorum());
 
 /** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
 export function guestOff(
@@ -129,11 +129,11 @@ export function guestOff(
   guest: Guest,
   place: GuestPlace,
   rights: Rights | undefined,
-): OperateRefusal | null {
+): OperationRejection | null {
   const isHa = isHaVerb(verb);
   return (
-    operateRefusal(rights, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
-    (isHa ? haRefusal(place) : null) ??
+    checkWriteAccess(rights, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
+    (isHa ? checkHaAvailable(place) : null) ??
     guestHindrance(verb, guest, place)
   );
 }
@@ -142,10 +142,10 @@ export function guestOff(
  * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
  * blocked.
  */
-export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPlace): OperateRefusal | null {
+export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPlace): OperationRejection | null {
   const { quorum, fencing, isNodeLost } = place;
-  const unfit = guestRefusal(verb, guest);
-  if (unfit !== null) return refusal('unfit', unfit);
+  const unfit = inapplicableReason(verb, guest);
+  if (unfit !== null) return rejection('unfit', unfit);
   const { lock, haManaged, haState } = guest;
   const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
   const blocker = operationBlocker(verb, {
@@ -158,20 +158,20 @@ export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPla
       haState,
     },
   });
-  return blocker === null ? privilegeRefusal(verb, place) : refusalFor(blocker);
+  return blocker === null ? checkPrivileges(verb, place) : rejectionFor(blocker);
 }
 
-function refusalFor(blocker: OperationBlocker): OperateRefusal {
+function rejectionFor(blocker: OperationBlocker): OperationRejection {
   switch (blocker.code) {
     case 'no_quorum':
       return noQuorum;
     case 'node_offline':
-      return refusal('nodeLost', availabilityMessages.guestNodeOffline());
+      return rejection('nodeLost', availabilityMessages.guestNodeOffline());
     case 'ha_error':
-      return refusal('inError', availabilityMessages.inErrorState());
+      return rejection('inError', availabilityMessages.inErrorState());
     case 'ha_disarmed':
-      return refusal('haDisarmed', availabilityMessages.haDisarmed({ state: blocker.state }));
+      return rejection('haDisarmed', availabilityMessages.haDisarmed({ state: blocker.state }));
     case 'guest_locked':
-      return refusal('locked', availabilityMessages.locked({ lock: plainText(blocker.lock, 40) }));
+      return rejection('locked', availabilityMessages.locked({ lock: plainText(blocker.lock, 40) }));
   }
 }

@@ -9,13 +9,13 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
 import { offTags } from './offWords.ts';
-import { guestRefusal } from './operateGate.ts';
+import { inapplicableReason } from './operateGate.ts';
 
 /** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
 
 /** Returns the operations that do not apply to a guest. */
 export function unfitForGuest(guest: Guest): VerbName[] {
-  return guestVerbNames.filter((verb) => guestRefusal(verb, guest) !== null);
+  return guestVerbNames.filter((verb) => inapplicableReason(verb, guest) !== null);
 }
 
 /**
@@ -72,7 +72,7 @@ function unfitWords(model: FleetModel, id: string): string {
 export function unfitOnPage(guest: Guest, resource: HaResource | undefined): string {
   return [
     ...unfitForGuest(guest),
-    ...haResourceVerbNames.filter((verb) => guestRefusal(verb, guest) !== null),
+    ...haResourceVerbNames.filter((verb) => inapplicableReason(verb, guest) !== null),
     ...(guest.lock === null ? ['unlock'] : []),
     ...(resource?.state === 'error' ? [] : ['recover']),
   ].join(' ');

@@ -10,10 +10,10 @@ import {
   type GuestPlace,
   type GuestRowVerb,
   guestOff,
-  guestRefusal,
-  haRefusal,
-  type OperateRefusal,
-  operateRefusal,
+  inapplicableReason,
+  checkHaAvailable,
+  type OperationRejection,
+  checkWriteAccess,
 } from './operateGate.ts';
 
 /** Builds the operation buttons of the guest and cluster pages. */
@@ -25,9 +25,9 @@ export function guestButtons(
   place: GuestPlace,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
-  const refusal = operateRefusal(snapshot, guest.cluster);
+  const rejection = checkWriteAccess(snapshot, guest.cluster);
   // Show either Start or Resume, never both.
-  const isHeld = guestRefusal('start', guest) !== null && guestRefusal('resume', guest) === null;
+  const isHeld = inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const absent = isHeld ? 'start' : 'resume';
   const verbs = guestVerbNames.filter((verb) => {
     const { hasButton, notForContainers } = declarationOf(verb);
@@ -35,7 +35,7 @@ export function guestButtons(
     return hasButton === true && isKnown && verb !== absent;
   });
   const buttons = verbs.map((verb) => guestButton(verb, id, guest, place, snapshot));
-  return [...buttons, ...remedyOf(refusal, id)];
+  return [...buttons, ...remedyOf(rejection, id)];
 }
 
 /** Returns the button for one operation on a guest, disabled with the reason if the operation is unavailable. */
@@ -49,8 +49,8 @@ export function guestButton(
   return verbButton(verb, [id], guestOff(verb, guest, place, snapshot)?.sentence ?? null);
 }
 
-function remedyOf(refusal: OperateRefusal | null, id: string): ActionButton[] {
-  return refusal?.remedy === 'turnOnWrites'
+function remedyOf(rejection: OperationRejection | null, id: string): ActionButton[] {
+  return rejection?.remedy === 'turnOnWrites'
     ? [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id } }]
     : [];
 }
@@ -64,16 +64,16 @@ export function guestHaButtons(
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
   // The button that enables writes is on the guest card, so it is not repeated here.
-  const refusal = whyHaIsOff(guest.cluster, place, snapshot);
+  const rejection = whyHaIsOff(guest.cluster, place, snapshot);
   const verbs = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
     (verb) => (verb === 'add_to_ha') === (guest.haManaged === 'notManaged'),
   );
-  const sentence = refusal?.sentence ?? null;
+  const sentence = rejection?.sentence ?? null;
   const buttons = [
     ...(resource?.state === 'error' ? [recoverButton([id], sentence)] : []),
     ...verbs.map((verb) => guestButton(verb, id, guest, place, snapshot)),
   ];
-  return refusal?.remedy === 'turnOnWrites'
+  return rejection?.remedy === 'turnOnWrites'
     ? buttons.map((button) => ({ ...button, isOffSaid: true }))
     : buttons;
 }
@@ -85,7 +85,7 @@ export function haStackButtons(
 ): ActionButton[] {
   const { key, mode, fencing, placementModel } = record;
   if (mode !== 'cluster') return [];
-  const refusal = whyHaIsOff(key, record, snapshot);
+  const rejection = whyHaIsOff(key, record, snapshot);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
   const verbs = [
@@ -93,15 +93,15 @@ export function haStackButtons(
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
   ];
   return [
-    ...verbs.map((verb) => verbButton(verb, [id], refusal?.sentence ?? null)),
-    ...remedyOf(refusal, id),
+    ...verbs.map((verb) => verbButton(verb, [id], rejection?.sentence ?? null)),
+    ...remedyOf(rejection, id),
   ];
 }
 
 function whyHaIsOff(
   key: string,
-  cluster: Parameters<typeof haRefusal>[0],
+  cluster: Parameters<typeof checkHaAvailable>[0],
   snapshot: ChangesSnapshot | undefined,
-): OperateRefusal | null {
-  return operateRefusal(snapshot, key, 'manage_ha') ?? haRefusal(cluster);
+): OperationRejection | null {
+  return checkWriteAccess(snapshot, key, 'manage_ha') ?? checkHaAvailable(cluster);
 }

@@ -9,13 +9,13 @@ import { availabilityMessages } from './availabilityMessages.ts';
 import { missingGuest } from './missingGuest.ts';
 import {
   guestHindrance,
-  haRefusal,
+  checkHaAvailable,
   isHaVerb,
   noQuorum,
-  type OperateRefusal,
-  operateRefusal,
-  privilegeRefusal,
-  refusal,
+  type OperationRejection,
+  checkWriteAccess,
+  checkPrivileges,
+  rejection,
 } from './operateGate.ts';
 
 /** Determines which commands are currently available for a record. */
@@ -24,7 +24,7 @@ import {
 export type OperationCommand = VerbName | 'drain' | 'recover';
 
 /** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
-export type Gate = (command: OperationCommand) => OperateRefusal | null;
+export type Gate = (command: OperationCommand) => OperationRejection | null;
 
 /**
  * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
@@ -38,27 +38,27 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const node = model.node(id);
   if (node !== undefined) return (command) => nodeOff(command, node, record, rights);
   // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
-  const ha = operateRefusal(rights, record.key, 'manage_ha') ?? haRefusal(record);
+  const ha = checkWriteAccess(rights, record.key, 'manage_ha') ?? checkHaAvailable(record);
   const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
   const guest =
     model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
   if (guest === null) return () => ha;
-  const closed = operateRefusal(rights, record.key);
+  const closed = checkWriteAccess(rights, record.key);
   const { quorum, fencing, missingPrivileges } = record;
   const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
   return (command) => {
     if (isGuestVerb(command)) return closed ?? guestHindrance(command, guest, place);
     if (isHaVerb(command)) return ha ?? guestHindrance(command, guest, place);
     return command === 'recover' && resource?.state !== 'error'
-      ? refusal('unfit', availabilityMessages.notInErrorState())
+      ? rejection('unfit', availabilityMessages.notInErrorState())
       : ha;
   };
 }
 
 /** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */
-export function whyOff(model: FleetModel, command: OperationCommand, ids: readonly string[]): OperateRefusal | null {
-  const refusals = ids.map((id) => gateOf(model, id)(command));
-  return refusals.includes(null) ? null : (refusals[0] ?? null);
+export function whyOff(model: FleetModel, command: OperationCommand, ids: readonly string[]): OperationRejection | null {
+  const rejections = ids.map((id) => gateOf(model, id)(command));
+  return rejections.includes(null) ? null : (rejections[0] ?? null);
 }
 
 /** Commands that move a node's guests require the same permission and quorum as operations on guests. */
@@ -67,14 +67,14 @@ function nodeOff(
   node: ClusterNode,
   cluster: Cluster,
   rights: Rights | undefined,
-): OperateRefusal | null {
+): OperationRejection | null {
   const { key, quorum } = cluster;
   const isForGuests = command === 'drain' || isGuestVerb(command);
-  const closed = operateRefusal(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
+  const closed = checkWriteAccess(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);
-  if (command === 'wake_node' && isLost === false) return refusal('unfit', availabilityMessages.nodeOnline());
-  if (command !== 'wake_node' && isLost === true) return refusal('unfit', availabilityMessages.nodeOffline());
+  if (command === 'wake_node' && isLost === false) return rejection('unfit', availabilityMessages.nodeOnline());
+  if (command !== 'wake_node' && isLost === true) return rejection('unfit', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
-  return command === 'recover' ? null : privilegeRefusal(command === 'drain' ? 'migrate' : command, cluster);
+  return command === 'recover' ? null : checkPrivileges(command === 'drain' ? 'migrate' : command, cluster);
 }

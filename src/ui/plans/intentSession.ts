@@ -13,7 +13,7 @@ import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
 import { messageOf, NotDone } from './notDone.ts';
 import { placesOf, planFindings } from './planFindings.ts';
-import { type ApplyRefusal, applyRefusals } from './planGate.ts';
+import { type ApplyBlocker, applyBlockers } from './planGate.ts';
 import { noteMoved, type Planned, planStanding, takePlan } from './plannedState.ts';
 import type { PlanStanding } from './planStates.ts';
 import type { PlanView } from './planView.ts';
@@ -185,10 +185,10 @@ export class IntentSession implements Disposable {
   }
 
   /** Returns the reasons why the plan cannot be applied, in the order in which to resolve them. */
-  refusals(): ApplyRefusal[] {
+  blockers(): ApplyBlocker[] {
     const clusterId = this.#planned?.clusterId ?? this.target()?.id;
     const { model } = this.#options;
-    return applyRefusals({
+    return applyBlockers({
       plan: this.#planned?.plan ?? null,
       standing: this.standing(),
       trusted: this.#options.isTrusted(),
@@ -223,10 +223,10 @@ export class IntentSession implements Disposable {
    * sending, the run is looked up by its ID, so that it is neither lost nor started twice.
    */
   async apply(): Promise<RunFollower> {
-    const [refusal] = this.refusals();
+    const [blocker] = this.blockers();
     const planned = this.#planned;
-    if (refusal !== undefined || planned?.plan.plan_hash == null)
-      throw new NotDone(refusal?.sentence ?? applyBlockerMessages.notPlannedText());
+    if (blocker !== undefined || planned?.plan.plan_hash == null)
+      throw new NotDone(blocker?.sentence ?? applyBlockerMessages.notPlannedText());
     const { entry, port } = this.#target.server(this.#read, planned.clusterId);
     const place = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = place;
@@ -285,7 +285,7 @@ export class IntentSession implements Disposable {
       plan: planned?.plan ?? null,
       standing: this.standing(),
       failure: this.#failure,
-      refusals: this.refusals(),
+      blockers: this.blockers(),
       fault: fault === undefined ? null : { line: this.lineAt(fault.range.start), message: fault.message },
       expiresAtMs: planned?.expiresAtMs ?? null,
       lineOf: (index) => {
@@ -361,7 +361,7 @@ export class IntentSession implements Disposable {
 
   #fleetChanged(): void {
     if (this.#planned !== null) this.#planned = noteMoved(this.#planned, this.#options.model);
-    const word = [this.candidates().map(({ id }) => id), this.refusals().map(({ short }) => short)].join(
+    const word = [this.candidates().map(({ id }) => id), this.blockers().map(({ short }) => short)].join(
       '\n',
     );
     if (word === this.#fleetWord) return;

@@ -50,7 +50,7 @@ export type ApplyBlockerCode =
   | `server:${string}`;
 
 /** A reason why a plan cannot be applied. */
-export interface ApplyRefusal {
+export interface ApplyBlocker {
   readonly code: ApplyBlockerCode;
   /** A short label for the disabled button. */
   readonly short: string;
@@ -58,12 +58,12 @@ export interface ApplyRefusal {
   readonly sentence: string;
 }
 
-function createBlocker(code: ApplyBlockerCode, short: string, sentence: string): ApplyRefusal {
+function createBlocker(code: ApplyBlockerCode, short: string, sentence: string): ApplyBlocker {
   return { code, short, sentence };
 }
 
 /** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */
-export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
+export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
   const { plan, standing } = facts;
   const candidates = [
     facts.trusted
@@ -80,7 +80,7 @@ export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
           applyBlockerMessages.runInProgressText(),
         )
       : null,
-    standingRefusal(standing),
+    statusBlocker(standing),
     ...(plan === null
       ? []
       : [...verdictBlockers(plan), ...clusterBlockers(plan, facts), missingIdBlocker(plan)]),
@@ -102,7 +102,7 @@ export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
       ];
 }
 
-function verdictBlockers(plan: PlanReply): (ApplyRefusal | null)[] {
+function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
   const { blocked, unknown } = countsOf(plan.verdicts);
   return [
     blocked === 0
@@ -122,7 +122,7 @@ function verdictBlockers(plan: PlanReply): (ApplyRefusal | null)[] {
   ];
 }
 
-function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: GateFacts): ApplyRefusal[] {
+function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: GateFacts): ApplyBlocker[] {
   const found = plan.blockers.map(serverBlocker);
   if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
     found.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
@@ -147,14 +147,14 @@ function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: G
   return found;
 }
 
-function missingIdBlocker(plan: PlanReply): ApplyRefusal | null {
+function missingIdBlocker(plan: PlanReply): ApplyBlocker | null {
   return plan.plan_hash === null
     ? createBlocker('missingId', applyBlockerMessages.missingId(), applyBlockerMessages.missingIdText())
     : null;
 }
 
 /** Converts a blocker from the server, and keeps the server's message. */
-function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyRefusal {
+function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyBlocker {
   const explanation = `${plainText(message)} ${applyBlockerMessages.nothingChanged()}`;
   if (/quor/.test(code)) return createBlocker('noQuorum', applyBlockerMessages.noQuorum(), explanation);
   if (/write/.test(code))
@@ -179,7 +179,7 @@ function noQuorumText(quorum: Quorum | null): string {
 }
 
 /** Returns the blocker that follows from the plan's own status; `null` if the plan is ready. */
-function standingRefusal(standing: PlanStanding): ApplyRefusal | null {
+function statusBlocker(standing: PlanStanding): ApplyBlocker | null {
   switch (standing.kind) {
     case 'none':
       return createBlocker(

@@ -233,7 +233,7 @@ function runAlone(
         plan: null,
         standing: { kind: 'applied' },
         failure: null,
-        refusals: [],
+        blockers: [],
         fault: null,
         expiresAtMs: null,
         lineOf: () => null,

@@ -1,5 +1,5 @@
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type ApplyRequest, type IntentPort, IntentRefused } from '../changes/intentPort.ts';
+import { type ApplyRequest, type IntentPort, IntentRejectedError } from '../changes/intentPort.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { messageOf, NotDone } from './notDone.ts';
 
@@ -9,7 +9,7 @@ import { messageOf, NotDone } from './notDone.ts';
  */
 export type Sent =
   | { readonly kind: 'begun'; readonly first: IntentRun | null }
-  | { readonly kind: 'refused'; readonly error: IntentRefused }
+  | { readonly kind: 'refused'; readonly error: IntentRejectedError }
   | { readonly kind: 'notBegun'; readonly error: NotDone };
 
 /**
@@ -20,7 +20,7 @@ export async function submitApply(port: IntentPort, cluster: string, request: Ap
   try {
     return { kind: 'begun', first: await port.apply(cluster, request) };
   } catch (error) {
-    if (error instanceof IntentRefused) return { kind: 'refused', error };
+    if (error instanceof IntentRejectedError) return { kind: 'refused', error };
     if (!(await isUnknownThere(port, request.runUuid))) return { kind: 'begun', first: null };
     return {
       kind: 'notBegun',

@@ -16,7 +16,7 @@ import {
 } from '../changes/planWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import type { ApplyBlockerCode, ApplyRefusal } from './planGate.ts';
+import type { ApplyBlockerCode, ApplyBlocker } from './planGate.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
@@ -36,7 +36,7 @@ export interface PlanFacts {
   readonly standing: PlanStanding;
   /** The error of the latest plan request. An earlier plan may still be shown. */
   readonly failure: string | null;
-  readonly refusals: readonly ApplyRefusal[];
+  readonly blockers: readonly ApplyBlocker[];
   /** The first error in the document, if any. */
   readonly fault: { readonly line: number; readonly message: string } | null;
   /** Local time at which the plan expires. */
@@ -81,10 +81,10 @@ function planButton({ standing, plan }: PlanFacts, runGoesOn: boolean): PlanButt
   return { label, off: runGoesOn ? applyBlockerMessages.runInProgress() : null };
 }
 
-function applyButton({ refusals }: PlanFacts, changes: number): PlanButton {
+function applyButton({ blockers }: PlanFacts, changes: number): PlanButton {
   return {
     label: changeTextMessages.applyButton({ count: changes }),
-    off: refusals[0]?.short ?? null,
+    off: blockers[0]?.short ?? null,
   };
 }
 
@@ -274,7 +274,7 @@ function banners(input: PlanFacts): Banner[] {
       input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
     );
   if (run !== null) return list;
-  for (const { code, short, sentence } of input.refusals) {
+  for (const { code, short, sentence } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
     const why =
       code === 'documentErrors' && input.fault !== null

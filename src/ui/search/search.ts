@@ -5,7 +5,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import type { OperateRefusal } from '../operations/operateGate.ts';
+import type { OperationRejection } from '../operations/operateGate.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { iconFreeText } from '../text/markdown.ts';
@@ -83,7 +83,7 @@ export function searchFleet(
   query: string,
   nowMs: number,
   addresses: ReadonlyMap<string, string> = new Map(),
-  whyOff: (id: string) => OperateRefusal | null = () => null,
+  whyOff: (id: string) => OperationRejection | null = () => null,
 ): SearchResult {
   const terms = parseQuery(query);
   const filtersByDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
@@ -286,7 +286,7 @@ function matchesTerm(candidate: Candidate, { key, value }: SearchTerm): boolean 
 const problemRank = 2;
 const offRank = 10;
 
-function asOff(found: SearchHit, why: OperateRefusal | null): SearchHit {
+function asOff(found: SearchHit, why: OperationRejection | null): SearchHit {
   if (why === null) return found;
   const isOff = why.remedy === null;
   return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.sentence) };

@@ -6,7 +6,7 @@ import { isStanding } from '../../domain/alarms/alarm.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { clusterRefusal, connectionStateView } from '../../domain/states/freshnessStates.ts';
+import { clusterRejection, connectionStateView } from '../../domain/states/freshnessStates.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import type { Survival } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -37,7 +37,7 @@ export function clusterRow(
   const isUnread = isMemory || context.lastKnown === 'neverRead';
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
-  const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRefusal(entry.record));
+  const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
   return {
     ticks: true,
     row: toRow({

@@ -61,7 +61,7 @@ export class WritingClient {
   }
 
   /** Status, reason and field errors of a call that should be refused. */
-  async refusal(
+  async rejection(
     method: string,
     path: string,
     fields: Record<string, string | number> = {},

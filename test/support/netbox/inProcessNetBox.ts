@@ -1,4 +1,4 @@
-import { NetBoxClient, NetBoxRefusal } from '../../../src/aggregator/netbox/netboxClient.ts';
+import { NetBoxClient, NetBoxRejectionError } from '../../../src/aggregator/netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
 import { answerTo } from './netboxStandIn.ts';
 import { NetBoxTables } from './netboxTables.ts';
@@ -18,7 +18,7 @@ export function inProcessNetBox(): NetBoxUnderTest {
       connection: tables,
     };
     const { status, body } = answerTo(request, new URLSearchParams(query), tables, '4.7', {});
-    if (status >= 400) throw new NetBoxRefusal(status, body);
+    if (status >= 400) throw new NetBoxRejectionError(status, body);
     return body;
   };
   return {

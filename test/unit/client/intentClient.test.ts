@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ClientError } from '../../../src/client/clientError.ts';
-import { RefusedByServer } from '../../../src/client/contractCalls.ts';
+import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from '../../../src/client/httpClient.ts';
 import { createIntentClient } from '../../../src/client/intentClient.ts';
 
@@ -59,7 +59,7 @@ describe('the intent client', () => {
   it('reports a rejection with its reason and message', async () => {
     http.reply = { status: 409, body: { reason: 'target_mismatch', detail: 'Not that guest.' } };
     await assert.rejects(client.approveDeletion(1, { vmid: 1, node: 'a', kind: 'qemu' }), (error: Error) => {
-      assert.ok(error instanceof RefusedByServer);
+      assert.ok(error instanceof ServerRejectionError);
       assert.deepEqual(
         [error.status, error.reason, error.message],
         [409, 'target_mismatch', 'Not that guest.'],

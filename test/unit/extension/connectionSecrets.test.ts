@@ -39,9 +39,9 @@ describe('connection secrets in several browser tabs', () => {
     const [first, second] = [openTab(), openTab()];
     await second.store('office', key('one'));
     await second.store('lab', key('two'));
-    const refusal = { message: extensionMessages.secretsChangedElsewhere() };
-    await assert.rejects(first.store('edge', key('three')), refusal);
-    await assert.rejects(first.forget('office'), refusal);
+    const expectedError = { message: extensionMessages.secretsChangedElsewhere() };
+    await assert.rejects(first.store('edge', key('three')), expectedError);
+    await assert.rejects(first.forget('office'), expectedError);
     const reloaded = openTab();
     await reloaded.store('edge', key('three'));
     for (const id of ['office', 'lab', 'edge']) assert.equal((await openTab().read(id)).state, 'found', id);

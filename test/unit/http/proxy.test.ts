@@ -146,7 +146,7 @@ describe('a server behind a proxy', () => {
 
   it('is reached directly when the proxy refuses its port', async () => {
     namesAre(null, '127.0.0.1');
-    proxy.refusal = 'HTTP/1.1 403 Forbidden\r\n\r\n';
+    proxy.rejection = 'HTTP/1.1 403 Forbidden\r\n\r\n';
     assert.equal(await ask({ HTTPS_PROXY: place }), answer);
     assert.equal(proxy.requests.length, 1);
   });
@@ -166,7 +166,7 @@ describe('a server behind a proxy', () => {
       ['HTTP/1.1 200 Cut off', httpMessages.proxyInvalidResponse({ proxy: place })],
       ['x'.repeat(100_000), httpMessages.proxyInvalidResponse({ proxy: place })],
     ] as const) {
-      proxy.refusal = refusal;
+      proxy.rejection = refusal;
       assert.equal(await failureOf(`http://mira:secret@${place}`), expected(proxyError));
     }
     assert.equal(await failureOf(`socks5://mira:secret@${place}`), expected(httpMessages.proxyInvalidUrl()));

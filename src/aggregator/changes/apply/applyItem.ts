@@ -6,7 +6,7 @@ import type { DeletionService } from '../approvals/deletionService.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { makePlan, type PlannedChange, seenOf } from '../plan/makePlan.ts';
 import { doJournaled, endItem } from '../runs/journaledItem.ts';
@@ -55,7 +55,7 @@ export async function applyItem(
     return end('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
   await options.save(item);
   const now = await options.patiently(() => replan(planned, options));
-  if (now instanceof IntentRefusal) return end('failed', now.reason, now.detail);
+  if (now instanceof ChangeRejectedError) return end('failed', now.reason, now.detail);
   if (now.verdict.verdict === 'blocked')
     return end('failed', now.verdict.reason, now.verdict.message ?? applyResultMessages.blocked());
   if (options.seen !== null && seenOf(now) !== options.seen)
@@ -85,7 +85,7 @@ export async function applyItem(
       item = { ...item, deletion_request_id: request.id };
       return end('delete-pending-approval', 'delete_routed_to_deletion_request', filedText(request.id));
     } catch (error) {
-      if (error instanceof IntentRefusal) return end('failed', error.reason, error.detail);
+      if (error instanceof ChangeRejectedError) return end('failed', error.reason, error.detail);
       throw error;
     }
   }
@@ -111,11 +111,11 @@ export async function applyItem(
 async function replan(
   planned: PlannedChange,
   options: ApplyItemOptions,
-): Promise<PlannedChange | IntentRefusal> {
+): Promise<PlannedChange | ChangeRejectedError> {
   const { cluster } = options;
   const actor = await options.actor.renewed();
   if (actor === null)
-    return new IntentRefusal(
+    return new ChangeRejectedError(
       403,
       'key_revoked',
       applyResultMessages.keyRevoked({ actor: options.actor.actor }),
@@ -129,7 +129,7 @@ async function replan(
   });
   const [blocker] = plan.blockers;
   if (blocker !== undefined)
-    return new IntentRefusal(
+    return new ChangeRejectedError(
       409,
       blocker.code,
       `${blocker.message} ${changeServiceMessages.nothingChanged()}`,

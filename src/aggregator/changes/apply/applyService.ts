@@ -12,7 +12,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { timeOfCluster } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { makePlan, type Plan, seenOf } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
@@ -50,7 +50,7 @@ export class ApplyService {
   }
 
   /**
-   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link IntentRefusal} before
+   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link ChangeRejectedError} before
    * any change: 403 when write access is disabled, 409 when the run ID was used for another request or the plan is no
    * longer valid.
    */
@@ -77,7 +77,7 @@ export class ApplyService {
     });
     if (bound !== null) requireSameState(cluster, bound, plan);
     for (const blocker of plan.blockers)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         blocker.code === 'cluster_unreachable' ? 502 : 409,
         blocker.code,
         `${blocker.message} ${changeServiceMessages.nothingChanged()}`,
@@ -124,20 +124,20 @@ export class ApplyService {
     const plan = await this.#options.store.plans.find(hash);
     const short = hash.slice(0, 6);
     if (plan === undefined)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'plan_unknown',
         applyResultMessages.planUnknown({ plan: short, cluster: cluster.key }),
       );
     if (!isSameActor(plan.actor, actor.actor))
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'plan_mismatch',
         applyResultMessages.planOfOtherActor({ plan: short, cluster: cluster.key, actor: plan.actor }),
       );
     const late = this.#options.clock.now() - plan.expires_at_ms;
     if (late >= 0 && !(await isInTimeFor(cluster, plan)))
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'plan_expired',
         applyResultMessages.planExpired({
@@ -147,7 +147,7 @@ export class ApplyService {
         }),
       );
     if (plan.cluster !== cluster.key || plan.diffs_hash !== diffsHash(cluster.key, command.diffs))
-      throw new IntentRefusal(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: short }));
+      throw new ChangeRejectedError(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: short }));
     return plan;
   }
 }
@@ -170,7 +170,7 @@ function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Pl
   if (plan.hash === bound.plan_hash) return;
   const seen = JSON.parse(bound.seen_json) as readonly string[];
   const moved = plan.changes.filter((change, index) => seenOf(change) !== seen[index]);
-  throw new IntentRefusal(
+  throw new ChangeRejectedError(
     409,
     'plan_state_moved',
     applyResultMessages.clusterChangedSincePlan({ cluster: cluster.key, plan: bound.plan_hash.slice(0, 6) }),

@@ -22,7 +22,7 @@ export function creationJob(api: ClusterApi, diff: ReadDiff, path: string): Task
     async verify(call) {
       if (call.state === 'unknown' || call.state === 'no_task') return unknown(causeOf(call.message));
       if (call.state === 'refused' && !mayHaveStartedTask(call.failure))
-        return refused(applyResultMessages.creationFailed({ error: call.message }));
+        return rejected(applyResultMessages.creationFailed({ error: call.message }));
       if (call.state !== 'ok') return leftOfCreation(api, guest, call.message);
       const foreign = call.isAdopted === true ? await foreignGuest(api, diff) : null;
       if (foreign !== null) return unknown(foreign);
@@ -41,7 +41,7 @@ export function settingsJob(api: ClusterApi, diff: ReadDiff, keys: readonly stri
     async verify(call, waiting) {
       // Proxmox also returns an error for a device that the guest rejects, after it has saved the other settings.
       if (call.state === 'refused' && call.failure.code !== 'httpError')
-        return refused(applyResultMessages.updateFailed({ error: call.message }));
+        return rejected(applyResultMessages.updateFailed({ error: call.message }));
       const end = await readSettings(api, diff, keys, 'settings');
       if (call.state === 'ok') return changeEnd(end, null);
       if (call.state === 'refused') return changeEnd(end, call.message);
@@ -69,7 +69,7 @@ export function resizeJob(api: ClusterApi, diff: ReadDiff, resize: PreparedCall)
   const isGrown = async (): Promise<boolean> =>
     (await readSettings(api, diff, keys, 'sizes')).inForce.length > 0;
   const keepsSize = (reason: string): ChangeEnd =>
-    refused(applyResultMessages.resizeFailed({ error: reason, disk }));
+    rejected(applyResultMessages.resizeFailed({ error: reason, disk }));
   const size = String(resize.params.size).replace('G', ' GiB').replace('M', ' MiB');
   return {
     task: { node, vmid, types: ['resize'] },
@@ -104,7 +104,7 @@ export async function readSettings(
   return settingsEnd(diff, keys, await readGuestState(api, node, diff.kind, vmid), part);
 }
 
-function refused(message: string): ChangeEnd {
+function rejected(message: string): ChangeEnd {
   return endWith('none', 'error', message);
 }
 

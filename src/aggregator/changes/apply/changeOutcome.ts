@@ -51,13 +51,13 @@ function keysOf({ params, cleared, grown }: GuestChanges, part: ChangedPart | nu
  *
  * @param refusal Proxmox's error; `null` when it accepted the change
  */
-export function changeEnd({ inForce, waiting, missing }: SettingsEnd, refusal: string | null): ChangeEnd {
-  const error = refusal === null ? '' : ` ${changeServiceMessages.proxmoxError({ error: refusal })}`;
+export function changeEnd({ inForce, waiting, missing }: SettingsEnd, rejection: string | null): ChangeEnd {
+  const error = rejection === null ? '' : ` ${changeServiceMessages.proxmoxError({ error: rejection })}`;
   const parts = [
     inForce.length === 0 ? '' : applyResultMessages.changed({ keys: inForce.join(', ') }),
     waiting.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: waiting.join(', ') }),
   ];
-  const said = refusal === null ? 'well' : 'error';
+  const said = rejection === null ? 'well' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
     return waiting.length === 0 ? endWith('all', said, message, null) : endWith('waiting', said, message);
@@ -66,9 +66,9 @@ export function changeEnd({ inForce, waiting, missing }: SettingsEnd, refusal: s
     return endWith(
       'none',
       said,
-      refusal === null
+      rejection === null
         ? applyResultMessages.changeNotVisible({ keys: missing.join(', ') })
-        : applyResultMessages.updateFailed({ error: refusal }),
+        : applyResultMessages.updateFailed({ error: rejection }),
     );
   const message = [...parts, applyResultMessages.notChanged({ keys: missing.join(', ') })]
     .filter((part) => part !== '')

@@ -5,7 +5,7 @@ import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { sharedKeyRefusal } from './keyTrust.ts';
+import { sharedKeyRejection } from './keyTrust.ts';
 
 /** The rules for who may approve, reject and execute a request. */
 
@@ -35,7 +35,7 @@ export function mayDecide(record: DeletionRecord, actor: IntentActor, settings: 
         ? approvalRequestMessages.keyIssuedByRequester()
         : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyMadeBy) }),
     );
-  const shared = sharedKeyRefusal(actor, settings);
+  const shared = sharedKeyRejection(actor, settings);
   return shared === null ? allowed : no(shared.reason, shared.detail);
 }
 

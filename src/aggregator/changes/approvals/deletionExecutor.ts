@@ -6,7 +6,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStep, DeletionStore } from '../../store/deletionRepository.ts';
 import type { IntentActor, MayAct } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
@@ -84,7 +84,7 @@ export class DeletionExecutor {
     await requests.requireWrites(record, cluster, settings, actor, 'deletion_request_execute');
     const person = mayExecute({ ...record, state: 'approved' }, actor, settings);
     if (!person.allowed && person.code === 'permission_missing')
-      throw new IntentRefusal(403, person.code, person.message ?? approvalRequestMessages.notAllowed());
+      throw new ChangeRejectedError(403, person.code, person.message ?? approvalRequestMessages.notAllowed());
     requireTarget(record, target);
     const allowance = mayExecute(record, actor, settings);
     if (!allowance.allowed) {
@@ -93,7 +93,7 @@ export class DeletionExecutor {
           await journal.begin(requests.journalAction(record, actor, 'deletion_request_execute')),
           { result: 'blocked', outcome: { reason: allowance.code } },
         );
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         allowance.code === 'wrong_state' ? 409 : 403,
         allowance.code ?? 'wrong_state',
         allowance.message ?? approvalRequestMessages.notAllowed(),
@@ -128,14 +128,14 @@ export class DeletionExecutor {
       requireWrites(rules, cluster);
       const { allowed, code, message } = hasApproval(waiting, rules);
       if (!allowed)
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           403,
           code ?? 'not_authorized',
           message ?? approvalRequestMessages.notApproved(),
         );
       const action = actionOf(waiting);
       if (!(await this.#options.mayAct(actor, [action.permission(waiting.kind), decidePermission])))
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           403,
           'key_revoked',
           [
@@ -146,7 +146,7 @@ export class DeletionExecutor {
         );
       await checkBeforeExecution(waiting, cluster, requests.guests);
     } catch (error) {
-      if (!(error instanceof IntentRefusal)) throw error;
+      if (!(error instanceof ChangeRejectedError)) throw error;
       return this.#leaveApproved(waiting, error, true);
     }
     try {
@@ -156,7 +156,7 @@ export class DeletionExecutor {
       );
     } catch (error) {
       // The reason is stored in the request.
-      if (!(error instanceof IntentRefusal)) throw error;
+      if (!(error instanceof ChangeRejectedError)) throw error;
     }
     await this.settled(id);
   }
@@ -194,7 +194,7 @@ export class DeletionExecutor {
     this.#sending.add(id);
     try {
       const announced = await this.#announce(claimed, execution, cluster).catch(async (error: unknown) => {
-        if (error instanceof IntentRefusal) await this.#leaveApproved(claimed, error, execution.mayWait);
+        if (error instanceof ChangeRejectedError) await this.#leaveApproved(claimed, error, execution.mayWait);
         throw error;
       });
       return await this.#send(announced, cluster);
@@ -254,13 +254,13 @@ export class DeletionExecutor {
   }
 
   /** Returns a request whose call was not sent to `approved`, and stores the reason. */
-  async #leaveApproved(seen: DeletionRecord, refusal: IntentRefusal, mayWait: boolean): Promise<void> {
+  async #leaveApproved(seen: DeletionRecord, rejection: ChangeRejectedError, mayWait: boolean): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
     // Reload it, because the final check updates the node of a guest that has moved.
     const record = await requests.find(seen.id);
     if (record.state !== seen.state || record.lease_owner !== seen.lease_owner) return;
-    const { detail: error, reason } = refusal;
-    const stands = mayWait && passesByItself(refusal);
+    const { detail: error, reason } = rejection;
+    const stands = mayWait && passesByItself(rejection);
     if (stands && record.state === 'approved' && record.error === error) return;
     if (record.audit_entry_id !== null && reason !== 'journal_unavailable')
       await journal.complete(record.audit_entry_id, {
@@ -297,7 +297,7 @@ export class DeletionExecutor {
         request: id,
         error,
       });
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         503,
         'journal_unavailable',
         `${approvalRequestMessages.auditLogUnavailable({ id })} ${actionOf(claimed).notPerformedText}`,
@@ -330,7 +330,7 @@ export class DeletionExecutor {
       await task.leaveApproved(
         `${approvalRequestMessages.rejectedByProxmox({ error: reason })} ${action.notPerformedText}`,
       );
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         502,
         'proxmox_error',
         approvalRequestMessages.executionFailed({

@@ -13,7 +13,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { timeOfCluster } from '../clusterTime.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -22,7 +22,7 @@ import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { mayApprove, mayReject } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { materialOf } from './guestSnapshot.ts';
-import { sharedKeyRefusal } from './keyTrust.ts';
+import { sharedKeyRejection } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingMarks.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
@@ -78,17 +78,17 @@ export class DeletionService {
     requireWrites(settings, cluster);
     const action = guardedActions[wish.action ?? 'destroy'];
     requirePermission(actor, action.permission(wish.kind));
-    const shared = sharedKeyRefusal(actor, settings);
+    const shared = sharedKeyRejection(actor, settings);
     if (shared !== null) throw shared;
     const live = await this.guests.read(cluster, wish);
     if (live === null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'guest_missing',
         `${approvalRequestMessages.guestMissing({ vmid: wish.vmid, cluster: cluster.key })} ${approvalRequestMessages.notCreated()}`,
       );
     if (live.snapshot.kind !== wish.kind || live.node !== wish.node)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'target_mismatch',
         [
@@ -119,7 +119,7 @@ export class DeletionService {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, wish.vmid, error) : error;
     }
     if (blocker !== null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         blocker.code,
         `${blocker.message} ${approvalRequestMessages.notCreated()}`,
@@ -174,7 +174,7 @@ export class DeletionService {
         open === null
           ? approvalRequestMessages.otherRequestOpen(guest)
           : approvalRequestMessages.alreadyRequested({ ...guest, action: actionOf(open).label, id: open.id });
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'already_requested',
         `${conflict} ${approvalRequestMessages.notCreated()}`,
@@ -204,7 +204,7 @@ export class DeletionService {
     const permission = mayApprove({ ...record, state: 'pending' }, actor, settings);
     if (!permission.allowed) {
       await journal.complete(await begin(), { result: 'blocked', outcome: { reason: permission.code } });
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         permission.code ?? 'forbidden',
         permission.message ?? approvalRequestMessages.notAllowed(),
@@ -213,7 +213,7 @@ export class DeletionService {
     requireTarget(record, target);
     const state = mayApprove(record, actor, settings);
     if (!state.allowed)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         state.code ?? 'wrong_state',
         state.message ?? approvalRequestMessages.invalidState(),
@@ -229,7 +229,7 @@ export class DeletionService {
         result: 'blocked',
         outcome: { reason: 'guest_changed', changed },
       });
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'guest_changed',
         approvalRequestMessages.changedSinceRequest({
@@ -267,14 +267,14 @@ export class DeletionService {
     const record = await this.find(id);
     const permission = mayReject({ ...record, state: 'pending' }, actor);
     if (!permission.allowed)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         permission.code ?? 'forbidden',
         permission.message ?? approvalRequestMessages.notAllowed(),
       );
     const state = mayReject(record, actor);
     if (!state.allowed)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         state.code ?? 'wrong_state',
         state.message ?? approvalRequestMessages.invalidState(),
@@ -307,7 +307,7 @@ export class DeletionService {
     const isOver = await this.#isOver(record);
     if (isOver === false) return;
     if (isOver === true) await this.#rejectByTime(record);
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'expired',
       [
@@ -364,7 +364,7 @@ export class DeletionService {
   async find(id: number): Promise<DeletionRecord> {
     const record = await this.#options.store.find(id);
     if (record === null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         404,
         'deletion_request_unknown',
         approvalRequestMessages.requestUnknown({ id }),
@@ -375,7 +375,7 @@ export class DeletionService {
   clusterOf(record: DeletionRecord): IntentCluster {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         'endpoint_not_found',
         changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
@@ -386,7 +386,7 @@ export class DeletionService {
   /** Throws the 409 for a request that was changed concurrently. */
   async raced(id: number): Promise<never> {
     const now = await this.find(id);
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'wrong_state',
       approvalRequestMessages.concurrentChange({ id, state: now.state }),
@@ -404,7 +404,7 @@ export class DeletionService {
     try {
       requireWrites(settings, cluster);
     } catch (error) {
-      if (!(error instanceof IntentRefusal)) throw error;
+      if (!(error instanceof ChangeRejectedError)) throw error;
       const { journal } = this.#options;
       const entry = await journal.begin(this.journalAction(record, actor, action));
       await journal.complete(entry, { result: 'blocked', outcome: { reason: error.reason } });
@@ -421,7 +421,7 @@ export class DeletionService {
         action: action.action,
         error,
       });
-      throw new IntentRefusal(503, 'journal_unavailable', changeServiceMessages.auditLogUnavailable());
+      throw new ChangeRejectedError(503, 'journal_unavailable', changeServiceMessages.auditLogUnavailable());
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import { isSameActor, personOf } from '../../actorNames.ts';
 import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
@@ -25,11 +25,11 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
  * Returns why a key cannot file or approve a request under strict approvals, or `null` if it can. An administrator who creates
  * or rotates a key through the API sees its secret, and could be both the requester and the approver.
  */
-export function sharedKeyRefusal(actor: IntentActor, settings: IntentSettings): IntentRefusal | null {
+export function sharedKeyRejection(actor: IntentActor, settings: IntentSettings): ChangeRejectedError | null {
   if (settings.hasStrictApprovals !== true) return null;
   const issuer = actor.keyMakers.find((maker) => !maker.endsWith(serverActorSuffix));
   if (issuer === undefined) return null;
-  return new IntentRefusal(
+  return new ChangeRejectedError(
     403,
     'key_not_issued_on_server',
     approvalRequestMessages.keyNotIssuedOnServer({ issuer, keyId: actor.keyId }),

@@ -1,7 +1,7 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -19,7 +19,7 @@ const passing: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns whether an execution may wait for this blocker. It must not wait if a user started or changed the guest. */
-export function passesByItself({ reason }: IntentRefusal): boolean {
+export function passesByItself({ reason }: ChangeRejectedError): boolean {
   return passing.has(reason);
 }
 
@@ -37,13 +37,13 @@ export async function checkBeforeExecution(
   const nothing = action.notPerformedText;
   const guest = { vmid: record.vmid, cluster: record.cluster };
   if (live.quorate !== true)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'not_quorate',
       `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${nothing}`,
     );
   if (record.approved_material !== materialOf(live.snapshot))
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'guest_changed',
       [
@@ -53,7 +53,7 @@ export async function checkBeforeExecution(
       ].join(' '),
     );
   if (live.lock !== null)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'guest_locked',
       [
@@ -68,6 +68,6 @@ export async function checkBeforeExecution(
   } catch (error) {
     throw error instanceof HttpFailure ? guestUnreadable(cluster, record.vmid, error) : error;
   }
-  if (blocker !== null) throw new IntentRefusal(409, blocker.code, `${blocker.message} ${nothing}`);
+  if (blocker !== null) throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${nothing}`);
   return live;
 }

@@ -4,7 +4,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { type LiveGuest, materialParts, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
@@ -15,8 +15,8 @@ import { readLastBackup } from './takenAlong.ts';
 /** Reads the guests of approval requests from the live cluster. */
 
 /** Returns the 502 error for a guest that cannot be read. */
-export function guestUnreadable(cluster: IntentCluster, vmid: number, error: HttpFailure): IntentRefusal {
-  return new IntentRefusal(
+export function guestUnreadable(cluster: IntentCluster, vmid: number, error: HttpFailure): ChangeRejectedError {
+  return new ChangeRejectedError(
     502,
     'cluster_unreachable',
     approvalRequestMessages.guestUnreadable({ vmid, cluster: cluster.key, error: error.message }),
@@ -57,7 +57,7 @@ export class LiveGuests {
     try {
       live = await this.read(cluster, record);
     } catch (error) {
-      if (!(error instanceof IntentRefusal)) throw error;
+      if (!(error instanceof ChangeRejectedError)) throw error;
       return { live: 'unknown', message: error.detail, ...none };
     }
     if (live === null)
@@ -103,7 +103,7 @@ export class LiveGuests {
     const live = await this.read(cluster, record);
     const nothing = actionOf(record).notPerformedText;
     if (live === null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'guest_gone',
         [
@@ -114,7 +114,7 @@ export class LiveGuests {
       );
     const replaced = replacement(record, live);
     if (replaced !== null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'guest_replaced',
         [replaced, nothing, approvalRequestMessages.rejectRequest()].join(' '),
@@ -126,7 +126,7 @@ export class LiveGuests {
         { node: live.node, updated_at_ms: nowMs },
         byItself(approvalRequestMessages.guestMovedNote({ from: record.node, to: live.node })),
       );
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         409,
         'guest_moved',
         [

@@ -5,7 +5,7 @@ import { mayHaveHappened } from '../../../pve/mayHaveHappened.ts';
 import type { AuditJournal, AuditResult } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import type { LiveGuests } from './liveGuests.ts';
@@ -72,7 +72,7 @@ export class PendingTagManager {
       if (after.tagged === 0) this.#triedMs.delete(record.id);
       return after;
     } catch (error) {
-      if (!(error instanceof IntentRefusal)) throw error;
+      if (!(error instanceof ChangeRejectedError)) throw error;
       return record;
     }
   }

@@ -2,7 +2,7 @@ import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Checks of an actor's permissions and of a request's target. */
@@ -10,7 +10,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 /** Throws a 403 when the actor lacks the permission. */
 export function requirePermission(actor: IntentActor, permission: string): void {
   if (!actor.has(permission))
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       403,
       'permission_missing',
       changeServiceMessages.permissionMissing({ permission }),
@@ -31,7 +31,7 @@ export function requireTarget(record: DeletionRecord, target: DeletionTarget): v
   const isSameAct = (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
   if (isSameAct && target.vmid === record.vmid && target.node === record.node && target.kind === record.kind)
     return;
-  throw new IntentRefusal(
+  throw new ChangeRejectedError(
     409,
     'target_mismatch',
     approvalRequestMessages.targetMismatch({

@@ -5,7 +5,7 @@ import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
 import { RunInterrupted } from '../runErrors.ts';
 import {
@@ -167,7 +167,7 @@ export class RequestTask {
     try {
       return await this.#options.requests.guests.read(this.#cluster, this.#record);
     } catch (error) {
-      if (error instanceof IntentRefusal) return 'unreadable';
+      if (error instanceof ChangeRejectedError) return 'unreadable';
       throw error;
     }
   }

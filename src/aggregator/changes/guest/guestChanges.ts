@@ -1,4 +1,4 @@
-import { redactedTextRefusal, redactFreeText, restoreRedacted } from '../../../base/freeText.ts';
+import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../base/freeText.ts';
 import { redactText } from '../../../base/redact.ts';
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
@@ -51,7 +51,7 @@ export function guestChanges(
   const { nics: _nics, ...withoutNics } = payload;
   for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
     const wanted = key === 'description' ? restoreRedacted(String(value), live.description) : value;
-    if (wanted === null) findings.push({ ...redactedTextRefusal, verdict: 'blocked', field: key });
+    if (wanted === null) findings.push({ ...redactedTextRejection, verdict: 'blocked', field: key });
     else set(key, key === 'tags' ? withPendingTagOf(live.tags ?? '', String(wanted)) : wanted);
   }
   for (const nic of wantedNics(payload)) {

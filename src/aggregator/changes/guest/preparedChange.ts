@@ -42,7 +42,7 @@ export interface PreparedChange {
 }
 
 /** Returns a change that was blocked before any call was prepared. */
-export function refused(
+export function blockedChange(
   findings: readonly PlanFinding[],
   seen: string,
   name: string | null,

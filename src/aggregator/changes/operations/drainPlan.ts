@@ -4,7 +4,7 @@ import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { splitList } from '../../../pve/haConfig.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -28,7 +28,7 @@ const retryWindowMs = 15_000;
  * Plans a target for every running guest on a node: the allowed node with the most free memory, respecting HA
  * resource affinity. A guest without a target is shut down last, with the reason. A guest whose targets cannot be
  * read is left for the user to decide. Returns `null` for an unknown node. Rejects with `HttpFailure` when the
- * cluster cannot be read, and with a 409 {@link IntentRefusal} for an offline node.
+ * cluster cannot be read, and with a 409 {@link ChangeRejectedError} for an offline node.
  */
 export async function planDrain(api: ClusterApi, node: string, clock: Clock): Promise<DrainPlan | null> {
   const probe = new ClusterProbe(api);
@@ -36,7 +36,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   const found = facts.nodes.find(({ name }) => name === node);
   if (found === undefined) return null;
   if (found.online === false)
-    throw new IntentRefusal(409, 'node_offline', migrationCheckMessages.drainNodeOffline({ node }));
+    throw new ChangeRejectedError(409, 'node_offline', migrationCheckMessages.drainNodeOffline({ node }));
   const here = [...facts.guests.values()].filter((guest) => guest.node === node && !guest.template);
   // Place the largest guests first, because they have the fewest options.
   const running = here

@@ -14,7 +14,7 @@ const localDisk = z.object({
   is_cloudinit: pveFlag,
 });
 const texts = z.array(z.string()).catch([]).default([]);
-const nodeRefusal = z.object({
+const nodeRejection = z.object({
   unavailable_storages: texts,
   'unavailable-resources': texts,
   'blocking-ha-resources': z
@@ -22,19 +22,19 @@ const nodeRefusal = z.object({
     .catch([])
     .default([]),
 });
-const nodeRefusals = z.record(z.string(), nodeRefusal).catch({}).default({});
+const nodeRejections = z.record(z.string(), nodeRejection).catch({}).default({});
 const reply = z.object({
   local_disks: z.array(z.unknown()).catch([]).default([]),
   local_resources: texts,
   'mapped-resources': texts,
   'dependent-ha-resources': texts,
   // The first spelling is used for VMs, the second for containers.
-  not_allowed_nodes: nodeRefusals,
-  'not-allowed-nodes': nodeRefusals,
+  not_allowed_nodes: nodeRejections,
+  'not-allowed-nodes': nodeRejections,
 });
 
 /** Proxmox's reasons for rejecting one target node. */
-export type NodeRefusal = z.infer<typeof nodeRefusal>;
+export type NodeRejection = z.infer<typeof nodeRejection>;
 
 /** The result of Proxmox's migration precondition check. */
 export interface MigrationCheck {
@@ -47,7 +47,7 @@ export interface MigrationCheck {
   readonly hasLocalDisks: boolean;
   /** Guests that HA also migrates because of a positive resource affinity rule. */
   readonly partnerVmids: readonly number[];
-  readonly refusals: Readonly<Record<string, NodeRefusal>>;
+  readonly rejections: Readonly<Record<string, NodeRejection>>;
 }
 
 /**
@@ -87,6 +87,6 @@ function toCheck(answer: unknown): MigrationCheck {
     localImages: images.map(({ drivename }) => drivename),
     hasLocalDisks: volumes.length > 0,
     partnerVmids: reported['dependent-ha-resources'].map((sid) => Number(sid.split(':')[1])),
-    refusals: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
+    rejections: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
   };
 }

@@ -7,7 +7,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import { type GuestNeeds, guestNeeds } from './guestNeeds.ts';
 import { haObjection, haPreference } from './haPreference.ts';
-import { type MigrationCheck, type NodeRefusal, readMigrationCheck } from './migrationCheck.ts';
+import { type MigrationCheck, type NodeRejection, readMigrationCheck } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { VerbObstacle } from './verb.ts';
@@ -71,7 +71,7 @@ export async function readMigration(
   const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
   const evaluate = async (target: NodeFacts): Promise<MigrationTarget> => {
     const { name, memoryBytes: total, memoryUsedBytes: used } = target;
-    const refusal = check.refusals[name];
+    const rejection = check.rejections[name];
     const isOffline = target.online === false;
     const network = await checkBridges(
       isOffline ? [] : [{ ...needs, node, partner: null }, ...partners],
@@ -81,15 +81,15 @@ export async function readMigration(
     const missing = isOffline
       ? null
       : (lacks(migrationCheckMessages.targetLacksStorage, [
-          ...(refusal?.unavailable_storages ?? []),
+          ...(rejection?.unavailable_storages ?? []),
           ...missingStorages(needs, facts, node, name),
         ]) ??
-        lacks(migrationCheckMessages.targetLacksMappedDevice, refusal?.['unavailable-resources'] ?? []) ??
+        lacks(migrationCheckMessages.targetLacksMappedDevice, rejection?.['unavailable-resources'] ?? []) ??
         network.missing);
     return {
       node: name,
       blocker:
-        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(refusal) ?? haObjection(preference, node, name),
+        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(rejection) ?? haObjection(preference, node, name),
       missing,
       caution: network.caution,
       memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
@@ -161,8 +161,8 @@ function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: st
   return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
 }
 
-function haRuleBlocker(refusal: NodeRefusal | undefined): string | null {
-  const blocking = refusal?.['blocking-ha-resources'] ?? [];
+function haRuleBlocker(rejection: NodeRejection | undefined): string | null {
+  const blocking = rejection?.['blocking-ha-resources'] ?? [];
   const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
   if (apart.length > 0)
     return migrationCheckMessages.targetHasConflictingResource({ sids: apart.join(', ') });

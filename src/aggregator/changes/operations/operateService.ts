@@ -18,7 +18,7 @@ import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ActorOfKey, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import { endItem } from '../runs/journaledItem.ts';
@@ -75,7 +75,7 @@ export class OperateService {
   }
 
   /**
-   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link IntentRefusal} before
+   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link ChangeRejectedError} before
    * any change: 403 when the key may run none of the steps or write access is disabled, 409 when the run ID was used
    * for another request, and 422 for invalid options.
    */
@@ -169,7 +169,7 @@ export class OperateService {
   }
 
   /**
-   * Lists the possible values of an option for a guest. Rejects with {@link IntentRefusal}: 404 when the guest does
+   * Lists the possible values of an option for a guest. Rejects with {@link ChangeRejectedError}: 404 when the guest does
    * not exist or the option has no list, and 502 when the cluster cannot be read.
    */
   async choices(
@@ -178,7 +178,7 @@ export class OperateService {
   ): Promise<OptionChoices> {
     const list = verbOf(verb).choices?.[option];
     if (list === undefined)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         404,
         'option_unknown',
         operationStepMessages.noChoices({ operation: verb, option }),
@@ -186,7 +186,7 @@ export class OperateService {
     try {
       const guest = await readOperatedGuest(cluster.api, vmid);
       if (guest === null)
-        throw new IntentRefusal(
+        throw new ChangeRejectedError(
           404,
           'guest_gone',
           changeServiceMessages.guestGone({ vmid, cluster: cluster.key }),
@@ -200,7 +200,7 @@ export class OperateService {
     }
   }
 
-  /** Checks the preconditions of steps without running them. Rejects with {@link IntentRefusal} like {@link start}. */
+  /** Checks the preconditions of steps without running them. Rejects with {@link ChangeRejectedError} like {@link start}. */
   check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
     requireOneOf(
       actor,
@@ -213,7 +213,7 @@ export class OperateService {
   }
 
   /**
-   * Plans the drain of a node. Rejects with {@link IntentRefusal}: 404 for an unknown node, 409 when it is offline,
+   * Plans the drain of a node. Rejects with {@link ChangeRejectedError}: 404 for an unknown node, 409 when it is offline,
    * and 502 when the cluster cannot be read.
    */
   async drainPlan(cluster: IntentCluster, node: string): Promise<DrainPlan> {
@@ -222,7 +222,7 @@ export class OperateService {
       if (plan !== null) return plan;
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         502,
         'cluster_unreachable',
         [
@@ -232,7 +232,7 @@ export class OperateService {
         ].join(' '),
       );
     }
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       404,
       'node_unknown',
       operationStepMessages.nodeUnknown({ cluster: cluster.key, node }),
@@ -271,7 +271,7 @@ function readStep(step: OperateStep): ReadStep {
     const [issue] = parsed.error.issues;
     const option = issue?.path.join('.') ?? '';
     const params = { operation: step.verb, problem: issue?.message.replace(/\.$/, '') ?? '' };
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       422,
       'options_invalid',
       option === ''
@@ -286,7 +286,7 @@ function withOptions(step: OperateStep, options: unknown): ReadStep {
   const verb = verbOf(step.verb);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
   if (verb.on.label(subject) === null)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       422,
       'subject_missing',
       operationStepMessages.subjectMissing({ operation: step.verb }),

@@ -12,7 +12,7 @@ import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { parseUpid } from '../tasks/upid.ts';
 import { type CheckOptions, checkStep, type ReadStep } from './checkStep.ts';
-import { notSent, refused } from './operationEnd.ts';
+import { notSent, rejectedResult } from './operationEnd.ts';
 import { OperationJob } from './operationJob.ts';
 import { proxmoxSays } from './proxmoxSays.ts';
 import { sendVerb, type VerbCall } from './sendVerb.ts';
@@ -80,7 +80,7 @@ async function send(
       call = await verb.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return refused(`${proxmoxSays(error.message)} ${changeServiceMessages.nothingChanged()}`);
+      return rejectedResult(`${proxmoxSays(error.message)} ${changeServiceMessages.nothingChanged()}`);
     }
     const job = new OperationJob({
       ...{ verb, options, subject, clock, context },

@@ -78,8 +78,8 @@ function oneMigrationAtATime(
       // Waiting must not turn into a second migration that the user did not intend.
       const hasSameGoal = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameGoal
-        ? refuse(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
-        : refuse(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
+        ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
+        : failItem(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
     }
     const end = await doItem(item, control);
     await control.patiently(() => claims.releaseMigration(item));
@@ -93,7 +93,7 @@ function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions
     if (item.vmid === null) return doStep(item, control);
     const guest = await findGuest(cluster.api, item.vmid).catch(asHttpFailure);
     if (guest instanceof HttpFailure)
-      return refuse(
+      return failItem(
         item,
         clock,
         'cluster_unreachable',
@@ -118,7 +118,7 @@ async function whyUnreachable({ key, api }: IntentCluster): Promise<string | nul
     : null;
 }
 
-function refuse(item: RunItemRecord, clock: Clock, reason: string, message: string): RunItemRecord {
+function failItem(item: RunItemRecord, clock: Clock, reason: string, message: string): RunItemRecord {
   return endItem({ ...item, started_at_ms: clock.now() }, clock, 'failed', reason, message);
 }
 

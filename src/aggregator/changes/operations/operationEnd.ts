@@ -35,7 +35,7 @@ export function alreadySo<Of extends Subject, Options>(
 
 /** The result of an operation that failed for a known reason. Recovery advice means that it was partly done. */
 export function gaveUp(message: string, wayOut: string | null): ChangeEnd {
-  return wayOut === null ? refused(message) : endWith('part', 'error', `${message} ${wayOut}`);
+  return wayOut === null ? rejectedResult(message) : endWith('part', 'error', `${message} ${wayOut}`);
 }
 
 /** The details of an operation that did not reach its intended state. */
@@ -73,7 +73,7 @@ export function notReached(
         return endWith('none', 'error', proxmoxSays(call.message), 'backup_limit');
       return call.state === 'abandoned' && !isVisible
         ? unknown(operationStepMessages.cause({ reason: call.message }), state)
-        : refused(`${proxmoxSays(call.message)} ${state}`);
+        : rejectedResult(`${proxmoxSays(call.message)} ${state}`);
     case 'no_task':
       return notSent();
     case 'ok':
@@ -84,7 +84,7 @@ export function notReached(
       if (isNoted !== false) return unknown(operationStepMessages.cause({ reason: call.message }), state);
       return isRecovery
         ? notSent()
-        : refused(`${operationStepMessages.responseLost({ error: call.message })} ${state}`);
+        : rejectedResult(`${operationStepMessages.responseLost({ error: call.message })} ${state}`);
   }
 }
 
@@ -95,7 +95,7 @@ export function notSent(): ChangeEnd {
 }
 
 /** The result of an operation that changed nothing. */
-export function refused(message: string): ChangeEnd {
+export function rejectedResult(message: string): ChangeEnd {
   return endWith('none', 'error', message);
 }
 

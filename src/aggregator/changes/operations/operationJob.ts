@@ -6,7 +6,7 @@ import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
 import type { CallResult, TaskContext, TaskJob, Undecided, Waiting } from '../tasks/taskJob.ts';
 import { taskProgress } from '../tasks/taskLog.ts';
 import { taskPath } from '../tasks/upid.ts';
-import { alreadySo, gaveUp, notReached, reached, refused, unknown } from './operationEnd.ts';
+import { alreadySo, gaveUp, notReached, reached, rejectedResult, unknown } from './operationEnd.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { proxmoxSays } from './proxmoxSays.ts';
 import { sendRemoval } from './sendRemoval.ts';
@@ -78,7 +78,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     const { verb, options, context } = this.#of;
     const { api } = context.cluster;
     if (call.state === 'refused') {
-      const end = refused(`${proxmoxSays(call.message)} ${changeServiceMessages.nothingChanged()}`);
+      const end = rejectedResult(`${proxmoxSays(call.message)} ${changeServiceMessages.nothingChanged()}`);
       if (!mayHaveStartedTask(call.failure)) return end;
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#doneByOthers().catch(() => null)) ?? end;

@@ -11,7 +11,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { wantedName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkForms.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
@@ -161,7 +161,7 @@ async function prepare(
   unreachable: string | null,
 ): Promise<PreparedChange> {
   if ('problem' in diff)
-    return refused(
+    return blockedChange(
       [blocked(diff.problem.code, diff.problem.message, diff.problem.path)],
       diff.problem.code,
       diff.name,
@@ -179,7 +179,7 @@ async function prepare(
       blocked('vmid_twice', planFindingMessages.duplicateVmid({ position: first + 1, vmid }), 'vmid'),
     );
   if (unreachable !== null)
-    return refused(
+    return blockedChange(
       [
         ...before,
         blocked(
@@ -194,7 +194,7 @@ async function prepare(
   if (diff.op !== 'delete') {
     const devices = deviceFindings(diff);
     // No call can be prepared for an invalid device.
-    if (devices.length > 0) return refused([...before, ...devices], 'devices', wantedName(diff), node);
+    if (devices.length > 0) return blockedChange([...before, ...devices], 'devices', wantedName(diff), node);
     before.push(...fieldFindings(diff), ...networkFindings(diff));
   }
   const prepared = await prepareReadable(diff, probe, ledgers, context);
@@ -231,7 +231,7 @@ async function prepareReadable(
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     const message = planFindingMessages.dependencyUnreadable({ error: error.message });
-    return refused([blocked('not_readable', message)], 'not readable', wantedName(diff), node);
+    return blockedChange([blocked('not_readable', message)], 'not readable', wantedName(diff), node);
   }
 }
 

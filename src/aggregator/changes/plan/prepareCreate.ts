@@ -10,7 +10,7 @@ import {
   wantedRoot,
 } from '../guest/guestParams.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
@@ -56,7 +56,7 @@ export async function prepareCreate(
       blocked('name_missing', planFindingMessages.nameMissing(), kind === 'lxc' ? 'hostname' : 'name'),
     );
   if (findings.some(({ verdict }) => verdict === 'blocked'))
-    return refused(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
+    return blockedChange(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
 
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const root = kind === 'lxc' && payload.template_vmid === undefined ? wantedRoot(payload) : null;

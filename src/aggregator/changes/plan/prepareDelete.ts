@@ -4,7 +4,7 @@ import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { actionOf, guardedActions, needOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
@@ -26,7 +26,7 @@ export async function prepareDelete(
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
   const found = findGuest(diff, facts);
-  if (!('guest' in found)) return refused([found], found.code, null, diff.payload.node);
+  if (!('guest' in found)) return blockedChange([found], found.code, null, diff.payload.node);
   const { guest, node } = found;
   const { vmid } = diff.payload;
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
@@ -39,7 +39,7 @@ export async function prepareDelete(
     ]);
   } catch (error) {
     const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return refused(
+    return blockedChange(
       [
         ...nodeFindings(facts, node, false),
         blocked('guest_unreadable', planFindingMessages.guestUnreadable({ vmid, error: why })),

@@ -13,7 +13,7 @@ import { guestChanges, readable } from '../guest/guestChanges.ts';
 import { wantedDisks } from '../guest/guestParams.ts';
 import { inGuestTerms } from '../guest/netBoxFields.ts';
 import { needsGuestOff } from '../guest/offlineKeys.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
@@ -71,7 +71,7 @@ export async function prepareUpdate(
   const facts = await probe.facts();
   const { kind, payload } = wish;
   const found = findGuest(wish, facts);
-  if (!('guest' in found)) return refused([found], found.code, null, payload.node);
+  if (!('guest' in found)) return blockedChange([found], found.code, null, payload.node);
   const { guest, node } = found;
   const findings = nodeFindings(facts, node, false);
   let state: GuestState;
@@ -79,7 +79,7 @@ export async function prepareUpdate(
     state = await probe.guestState(node, kind, payload.vmid);
   } catch (error) {
     const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return refused(
+    return blockedChange(
       [
         ...findings,
         blocked('guest_unreadable', planFindingMessages.configUnreadable({ vmid: payload.vmid, error: why })),

@@ -7,7 +7,7 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { IntentRefusal } from '../intentRefusal.ts';
+import { ChangeRejectedError } from '../intentRefusal.ts';
 import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
 import { createStoreRetry } from './patience.ts';
@@ -116,7 +116,7 @@ export class RunEngine {
       });
       const other = await store.runs.find(uuid);
       if (other === null)
-        throw new IntentRefusal(409, 'run_uuid_reused', runEngineMessages.runExists({ uuid }));
+        throw new ChangeRejectedError(409, 'run_uuid_reused', runEngineMessages.runExists({ uuid }));
       return sameRequest(other, requestHash);
     }
     void this.#start({ run, items }, work);
@@ -189,9 +189,9 @@ export class RunEngine {
   ): Promise<RunWithItems> {
     const { journal, store } = this.#options;
     const found = await store.runs.find(uuid);
-    if (found === null) throw new IntentRefusal(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
+    if (found === null) throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
     if (found.run.state === 'done')
-      throw new IntentRefusal(409, 'run_ended', finishedRunFormats[what]({ uuid }));
+      throw new ChangeRejectedError(409, 'run_ended', finishedRunFormats[what]({ uuid }));
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
@@ -235,7 +235,7 @@ export class RunEngine {
 
 function sameRequest(found: RunWithItems, requestHash: string): RunWithItems {
   if (found.run.request_hash !== requestHash)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'run_uuid_reused',
       runEngineMessages.uuidReused({ uuid: found.run.run_uuid }),

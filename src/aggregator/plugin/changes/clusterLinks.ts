@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
@@ -75,10 +75,10 @@ export class ClusterLinks {
   clusterOf(vm: NetBoxVm, isNew = false): string {
     const keys = this.candidates(vm, isNew);
     if (keys === null)
-      throw new IntentRefusal(409, 'cluster_unknown', branchChangeMessages.clusterUnknown({ vm: vm.name }));
+      throw new ChangeRejectedError(409, 'cluster_unknown', branchChangeMessages.clusterUnknown({ vm: vm.name }));
     const [key, other] = keys;
     if (key === undefined || other !== undefined)
-      throw new IntentRefusal(409, 'guest_ambiguous', branchChangeMessages.clusterConflict({ vm: vm.name }));
+      throw new ChangeRejectedError(409, 'guest_ambiguous', branchChangeMessages.clusterConflict({ vm: vm.name }));
     return key;
   }
 
@@ -86,20 +86,20 @@ export class ClusterLinks {
   requireWrites(cluster: string): void {
     const own = this.#registrations.filter((one) => one.cluster === cluster && one.isEnabled);
     if (own.length === 0)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         'endpoint_not_found',
         branchChangeMessages.endpointUnavailable({ cluster }),
       );
     if (this.#endpoints === null)
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         'endpoint_writes_disabled',
         branchChangeMessages.endpointsForbidden({ cluster }),
       );
     const rows = this.#endpoints.filter(({ id }) => own.some(({ netboxId }) => netboxId === id));
     if (rows.length > 0 && rows.every((row) => row.allow_writes === false || row.enabled === false))
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         403,
         'endpoint_writes_disabled',
         branchChangeMessages.writesDisabled({ endpoint: rows[0]?.name ?? cluster }),

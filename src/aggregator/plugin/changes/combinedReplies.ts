@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../../base/text.ts';
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
-import type { IntentRefusal } from '../../changes/intentRefusal.ts';
+import type { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { decisive, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
@@ -110,14 +110,14 @@ export function combinePlans(
 }
 
 /** Returns a finished run in which every change failed for the same reason. */
-export function refusedRun(uuid: string, diffs: readonly IntentDiff[], refusal: IntentRefusal): IntentRun {
+export function rejectedRun(uuid: string, diffs: readonly IntentDiff[], rejection: ChangeRejectedError): IntentRun {
   const results = diffs.map(
     (diff, index): RunItem => ({
       ...headOf(diff, index),
       vmid: vmidIn(diff) ?? 0,
       status: 'failed',
-      reason: refusal.reason,
-      message: refusal.detail,
+      reason: rejection.reason,
+      message: rejection.detail,
       outcome: 'refused',
       proxmox_upid: null,
       deletion_request_id: null,

@@ -1,11 +1,11 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { asNetBoxMeans } from '../../changes/netBoxWish.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';
-import { type ChangeSource, type GuestResolver, orRefusal, type ResolvedChange } from './guestResolver.ts';
+import { type ChangeSource, type GuestResolver, orRejection, type ResolvedChange } from './guestResolver.ts';
 import { kindOf, vmidOf } from './netboxVms.ts';
 import { reserveVmid } from './newVmids.ts';
 import { payloadFor, withoutUnset } from './pluginPayload.ts';
@@ -28,7 +28,7 @@ export async function completeChanges(
   changes: readonly ResolvedChange[],
   resolver: GuestResolver,
   reserved: Set<number>,
-): Promise<(CompletedChange | IntentRefusal)[]> {
+): Promise<(CompletedChange | ChangeRejectedError)[]> {
   const read = changes.flatMap(({ diff, source }) =>
     'vm' in source && diff.op !== 'delete' ? { ...source, isNew: diff.op === 'create' } : [],
   );
@@ -38,9 +38,9 @@ export async function completeChanges(
     pendingRead ??= readVmParts(client, idsOf(read), idsOf(read.filter(({ isNew }) => isNew)));
     return (await pendingRead)(vm.id);
   };
-  const completed: (CompletedChange | IntentRefusal)[] = [];
+  const completed: (CompletedChange | ChangeRejectedError)[] = [];
   for (const change of changes)
-    completed.push(await orRefusal(complete(change, resolver, partsOf, reserved).catch(asRefusal)));
+    completed.push(await orRejection(complete(change, resolver, partsOf, reserved).catch(toRejection)));
   return completed;
 }
 
@@ -86,9 +86,9 @@ async function complete(
   };
 }
 
-function asRefusal(error: unknown): never {
+function toRejection(error: unknown): never {
   if (!isNetBoxFailure(error)) throw error;
-  throw new IntentRefusal(
+  throw new ChangeRejectedError(
     502,
     'not_readable',
     branchChangeMessages.dataUnreadable({ reason: error.message.replace(/\.$/, '') }),

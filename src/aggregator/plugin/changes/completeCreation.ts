@@ -1,6 +1,6 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { gibOfMb } from '../../changes/netBoxWish.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
@@ -45,7 +45,7 @@ function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
   const host = device?.name?.split('.', 1)[0]?.toLowerCase();
   const node = nodes.length === 1 ? nodes[0] : nodes.find((one) => one.toLowerCase() === host);
   if (node !== undefined) return node;
-  throw new IntentRefusal(422, 'node_missing', branchChangeMessages.nodeRequired({ vm: name }));
+  throw new ChangeRejectedError(422, 'node_missing', branchChangeMessages.nodeRequired({ vm: name }));
 }
 
 /** `disk_gb` is in the plugin's unit here, which is MB. */
@@ -69,7 +69,7 @@ function disksOf(
   }
   const unnamed = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
   if (isClone && unnamed.length > 0 && second !== undefined)
-    throw new IntentRefusal(422, 'disk_unclear', branchChangeMessages.cloneDiskNames({ vm: vm.name }));
+    throw new ChangeRejectedError(422, 'disk_unclear', branchChangeMessages.cloneDiskNames({ vm: vm.name }));
   if (unnamed.length > 0) warnings.push(branchChangeMessages.renameDisks({ disks: unnamed.join(', ') }));
   if (isClone && unnamed.length > 0) return { disk_gb: first.size };
   const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));

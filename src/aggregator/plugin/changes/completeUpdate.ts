@@ -3,7 +3,7 @@ import { notesOf, saysNoNotes, splitNotes } from '../../../netbox/notes.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { gib } from '../../changes/guest/devices.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { gibOfMb } from '../../changes/netBoxWish.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
@@ -84,7 +84,7 @@ function changedDisk(
     (liveGib !== null && size > liveGib * 1024 && liveDisks.includes(key ?? ''));
   if (!isChanged) return null;
   if (key === undefined)
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       422,
       'disk_unclear',
       branchChangeMessages.diskNotFound({

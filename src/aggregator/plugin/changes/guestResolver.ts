@@ -5,12 +5,12 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import { RegistrationRefusal } from '../registrationRefusal.ts';
+import { RegistrationError } from '../registrationRefusal.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
 import { ClusterLinks, type Registration } from './clusterLinks.ts';
@@ -93,13 +93,13 @@ export class GuestResolver implements Disposable {
   async resolve(
     diffs: readonly IntentDiff[],
     origin: ChangeOrigin,
-  ): Promise<(ResolvedChange | IntentRefusal)[]> {
+  ): Promise<(ResolvedChange | ChangeRejectedError)[]> {
     const netbox = await orUnread(this.#readSources(diffs, origin));
-    const results: (ResolvedChange | IntentRefusal)[] = [];
+    const results: (ResolvedChange | ChangeRejectedError)[] = [];
     for (const [index, diff] of diffs.entries()) {
       const resolving = async (): Promise<ResolvedChange> => {
         const source = 'unread' in netbox ? null : (netbox.sources[index] ?? null);
-        if (source instanceof IntentRefusal) throw source;
+        if (source instanceof ChangeRejectedError) throw source;
         if (source !== null && 'links' in netbox) return this.#throughNetBox(diff, source, netbox.links);
         const name = nameIn(diff);
         const notFound =
@@ -116,7 +116,7 @@ export class GuestResolver implements Disposable {
         if ('links' in netbox) netbox.links.requireWrites(cluster.key);
         return { diff, cluster, source: { unread } };
       };
-      results.push(await orRefusal(resolving()));
+      results.push(await orRejection(resolving()));
     }
     return results;
   }
@@ -134,8 +134,8 @@ export class GuestResolver implements Disposable {
     const netbox = await orUnread(
       this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
     );
-    const notThere = (message: string): IntentRefusal =>
-      new IntentRefusal(404, 'vm_not_found_in_cluster', message);
+    const notThere = (message: string): ChangeRejectedError =>
+      new ChangeRejectedError(404, 'vm_not_found_in_cluster', message);
     if ('unread' in netbox) {
       if ((await this.withoutNetBox({ vmid }, netbox.unread)).key === cluster.key) return cluster;
       throw notThere(branchChangeMessages.guestNotInCluster({ cluster: cluster.key, vmid }));
@@ -182,17 +182,17 @@ export class GuestResolver implements Disposable {
    */
   async withoutNetBox(hint: GuestHint, unread: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
-    const refuse = (why: string, reason = 'guest_ambiguous'): IntentRefusal =>
-      new IntentRefusal(409, reason, branchChangeMessages.unresolved({ cause: unread, detail: why }));
-    if (hint.vmid === null) throw refuse(branchChangeMessages.noVmidGiven());
+    const reject = (why: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
+      new ChangeRejectedError(409, reason, branchChangeMessages.unresolved({ cause: unread, detail: why }));
+    if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
     const possible = keys.filter((_key, index) => mightHave(facts[index] ?? null, hint));
     const [key, other] = possible;
     if (key === undefined)
-      throw refuse(branchChangeMessages.noClusterMatches({ vmid: hint.vmid }), 'guest_missing');
+      throw reject(branchChangeMessages.noClusterMatches({ vmid: hint.vmid }), 'guest_missing');
     if (other !== undefined)
-      throw refuse(
+      throw reject(
         branchChangeMessages.severalClustersMatch({ vmid: hint.vmid, clusters: possible.join(', ') }),
       );
     const cluster = this.#cluster(key);
@@ -201,7 +201,7 @@ export class GuestResolver implements Disposable {
     // its VMID.
     const live = await this.liveGuest(cluster, hint.vmid);
     if (live !== null && !isNameOfGuest(hint.name, live.name))
-      throw refuse(
+      throw reject(
         branchChangeMessages.nameMismatch({
           vmid: hint.vmid,
           cluster: key,
@@ -251,9 +251,9 @@ export class GuestResolver implements Disposable {
       const name = nameIn(diff);
       return name === null ? null : matchVm(diff, await readVmsNamed(client, name));
     };
-    const sources: (ChangeSource | IntentRefusal | null)[] = [];
+    const sources: (ChangeSource | ChangeRejectedError | null)[] = [];
     for (const diff of diffs)
-      sources.push(await orRefusal(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))));
+      sources.push(await orRejection(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))));
     return { links, sources };
   }
 
@@ -281,9 +281,9 @@ export class GuestResolver implements Disposable {
     if (diff.op !== 'create') {
       const vmid = vmidOf(vm);
       if (vmid === null)
-        throw new IntentRefusal(409, 'guest_missing', branchChangeMessages.vmidNotRecorded({ vm: vm.name }));
+        throw new ChangeRejectedError(409, 'guest_missing', branchChangeMessages.vmidNotRecorded({ vm: vm.name }));
       if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
-        throw new IntentRefusal(409, 'guest_ambiguous', branchChangeMessages.vmidConflict({ vm: vm.name }));
+        throw new ChangeRejectedError(409, 'guest_ambiguous', branchChangeMessages.vmidConflict({ vm: vm.name }));
       await this.#requireSameGuest(cluster, vm, changes?.formerName(vm.id) ?? null);
     }
     return { diff, cluster, source };
@@ -306,7 +306,7 @@ export class GuestResolver implements Disposable {
     const hasOtherUuid = synced?.uuid !== undefined && synced.uuid.toLowerCase() !== uuid?.toLowerCase();
     const names = [name, synced?.name, ...otherNames];
     if (!hasOtherUuid && names.some((one) => one != null && isNameOfGuest(one, live.name))) return;
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       409,
       'guest_replaced',
       (hasOtherUuid ? branchChangeMessages.uuidChanged : branchChangeMessages.nameChanged)({
@@ -331,7 +331,7 @@ export class GuestResolver implements Disposable {
       return { name: values.name ?? values.hostname ?? namelessGuest(vmid), values };
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      throw new IntentRefusal(
+      throw new ChangeRejectedError(
         502,
         'cluster_unreachable',
         branchChangeMessages.guestUnreadable({ vmid, cluster: cluster.key, reason: error.message }),
@@ -352,7 +352,7 @@ export class GuestResolver implements Disposable {
     const { registrations, clusterOf } = this.#options;
     const cluster = registrations.some((one) => one.cluster === key && one.isEnabled) ? clusterOf(key) : null;
     if (cluster !== null) return cluster;
-    throw new IntentRefusal(
+    throw new ChangeRejectedError(
       403,
       'endpoint_not_found',
       branchChangeMessages.endpointUnavailable({ cluster: key }),
@@ -374,17 +374,17 @@ export async function orUnread<T extends object>(
   try {
     return await pendingRead;
   } catch (error) {
-    if (!isNetBoxFailure(error) && !(error instanceof RegistrationRefusal)) throw error;
+    if (!isNetBoxFailure(error) && !(error instanceof RegistrationError)) throw error;
     return { unread: branchChangeMessages.netboxUnreadable({ reason: error.message.replace(/\.$/, '') }) };
   }
 }
 
 /** Resolves with a change's rejection instead of throwing it. */
-export async function orRefusal<T>(work: Promise<T>): Promise<T | IntentRefusal> {
+export async function orRejection<T>(work: Promise<T>): Promise<T | ChangeRejectedError> {
   try {
     return await work;
   } catch (error) {
-    if (error instanceof IntentRefusal) return error;
+    if (error instanceof ChangeRejectedError) return error;
     throw error;
   }
 }

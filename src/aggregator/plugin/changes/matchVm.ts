@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { splitNotes } from '../../../netbox/notes.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
@@ -29,7 +29,7 @@ export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | 
   const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
   if (only !== undefined && other === undefined) return only;
   const clusters = named.map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster()).join(', ');
-  throw new IntentRefusal(
+  throw new ChangeRejectedError(
     409,
     'guest_ambiguous',
     branchChangeMessages.severalVmsMatch({ vm: String(nameIn(diff)), clusters }),

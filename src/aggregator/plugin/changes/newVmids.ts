@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import { isNumberFree } from '../../changes/probe/guestNumber.ts';
 import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
@@ -34,7 +34,7 @@ export async function reserveVmid(
     reserved.add(vmid);
     return vmid;
   }
-  throw new IntentRefusal(409, 'vmid_taken', branchChangeMessages.noFreeVmid({ cluster: cluster.key }));
+  throw new ChangeRejectedError(409, 'vmid_taken', branchChangeMessages.noFreeVmid({ cluster: cluster.key }));
 }
 
 /** A guest that was created for a NetBox VM. */

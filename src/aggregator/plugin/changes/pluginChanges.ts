@@ -8,7 +8,7 @@ import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
-import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
 import { blocked } from '../../changes/preflight/findings.ts';
@@ -16,9 +16,9 @@ import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
-import { combinePlans, combineRuns, refusedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
+import { combinePlans, combineRuns, rejectedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
 import { type CompletedChange, completeChanges } from './completeChanges.ts';
-import { type ChangeOrigin, type GuestResolver, orRefusal, type ResolvedChange } from './guestResolver.ts';
+import { type ChangeOrigin, type GuestResolver, orRejection, type ResolvedChange } from './guestResolver.ts';
 import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
 import { linkCreatedGuest } from './newVmids.ts';
 
@@ -56,20 +56,20 @@ export class PluginChanges implements Disposable {
   /** Plans a branch. A change that cannot be resolved gets a blocking verdict. */
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply> {
     return this.#withResolver(async (resolver) => {
-      const { byCluster, refused } = await resolveAll(resolver, diffs, { branchId, runUuid: null });
+      const { byCluster, refused: rejected } = await resolveAll(resolver, diffs, { branchId, runUuid: null });
       const verdicts: PlanVerdict[] = [];
-      const refuse = (
+      const reject = (
         { diff, index }: Indexed<{ readonly diff: IntentDiff }>,
-        { reason, detail }: IntentRefusal,
+        { reason, detail }: ChangeRejectedError,
       ) => verdicts.push(verdictOf(diff, index, blocked(reason, detail)));
-      for (const change of refused) refuse(change, change.refusal);
+      for (const change of rejected) reject(change, change.rejection);
       const deletions: PlannedDeletion[] = [];
       const planCluster = async (cluster: IntentCluster, changes: readonly Indexed<ResolvedChange>[]) => {
         const results = await completeChanges(changes, resolver, new Set(this.#reserved.get(cluster.key)));
         const ready = changes.flatMap((change, position) => {
           const result = results[position];
-          if (result instanceof IntentRefusal) refuse(change, result);
-          return result === undefined || result instanceof IntentRefusal ? [] : { ...change, ...result };
+          if (result instanceof ChangeRejectedError) reject(change, result);
+          return result === undefined || result instanceof ChangeRejectedError ? [] : { ...change, ...result };
         });
         const plan = await this.#options.intent.plan(
           cluster,
@@ -108,17 +108,17 @@ export class PluginChanges implements Disposable {
   apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
       const origin = { branchId: request.branch_id ?? null, runUuid: request.run_uuid };
-      const { byCluster, refused } = await resolveAll(resolver, request.diffs, origin);
-      if (refused[0] !== undefined) throw refused[0].refusal;
+      const { byCluster, refused: rejected } = await resolveAll(resolver, request.diffs, origin);
+      if (rejected[0] !== undefined) throw rejected[0].rejection;
       const runs = await Promise.all(
         [...byCluster].map(async ([cluster, changes]) => {
           const diffs = changes.map(({ diff }) => diff);
           // The plugin sends the changes of a branch one by one, all under the ID of its job.
           const runUuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
           const command = { runUuid, planHash: request.plan_hash ?? null, waits };
-          const result = await orRefusal(this.#applyTo(cluster, changes, command, actor, resolver));
-          if (result instanceof IntentRefusal && byCluster.size === 1) throw result;
-          const run = result instanceof IntentRefusal ? refusedRun(runUuid, diffs, result) : result;
+          const result = await orRejection(this.#applyTo(cluster, changes, command, actor, resolver));
+          if (result instanceof ChangeRejectedError && byCluster.size === 1) throw result;
+          const run = result instanceof ChangeRejectedError ? rejectedRun(runUuid, diffs, result) : result;
           const results = run.results.map((item) => ({
             ...item,
             index: changes[item.index]?.index ?? item.index,
@@ -163,10 +163,10 @@ export class PluginChanges implements Disposable {
     const results =
       earlier?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);
     const completed =
-      results?.filter((result): result is CompletedChange => !(result instanceof IntentRefusal)) ?? [];
+      results?.filter((result): result is CompletedChange => !(result instanceof ChangeRejectedError)) ?? [];
     try {
-      const refusal = results?.find((result) => result instanceof IntentRefusal);
-      if (refusal !== undefined) throw refusal;
+      const rejection = results?.find((result) => result instanceof ChangeRejectedError);
+      if (rejection !== undefined) throw rejection;
       const diffs = completed.map(({ diff }) => diff);
       const started =
         results === null && earlier !== null
@@ -231,17 +231,17 @@ export class PluginChanges implements Disposable {
 
 async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[], origin: ChangeOrigin) {
   const byCluster = new Map<IntentCluster, Indexed<ResolvedChange>[]>();
-  const refused: Indexed<{ readonly diff: IntentDiff; readonly refusal: IntentRefusal }>[] = [];
+  const rejected: Indexed<{ readonly diff: IntentDiff; readonly rejection: ChangeRejectedError }>[] = [];
   const results = await resolver.resolve(diffs, origin);
   for (const [index, diff] of diffs.entries()) {
     const read = readDiff(diff, index);
     const result =
       diff.kind === 'firewall' && 'problem' in read
-        ? new IntentRefusal(422, read.problem.code, read.problem.message)
+        ? new ChangeRejectedError(422, read.problem.code, read.problem.message)
         : results[index];
-    if (result instanceof IntentRefusal) refused.push({ diff, index, refusal: result });
+    if (result instanceof ChangeRejectedError) rejected.push({ diff, index, rejection: result });
     else if (result !== undefined)
       byCluster.set(result.cluster, [...(byCluster.get(result.cluster) ?? []), { ...result, index }]);
   }
-  return { byCluster, refused };
+  return { byCluster, refused: rejected };
 }

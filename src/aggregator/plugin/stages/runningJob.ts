@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { type NetBoxClient, NetBoxRefusal } from '../../netbox/netboxClient.ts';
+import { type NetBoxClient, NetBoxRejectionError } from '../../netbox/netboxClient.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOrder } from './stageScope.ts';
 
@@ -66,8 +66,8 @@ async function listRunning(client: NetBoxClient): Promise<unknown[]> {
     ]);
   } catch (error) {
     // A proxy in front of NetBox may block the route with its own error page.
-    const isRefused = error instanceof HttpFailure && error.httpStatus !== null;
-    if (error instanceof NetBoxRefusal || isRefused) return [];
+    const isRejected = error instanceof HttpFailure && error.httpStatus !== null;
+    if (error instanceof NetBoxRejectionError || isRejected) return [];
     throw error;
   }
 }

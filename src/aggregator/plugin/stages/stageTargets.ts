@@ -4,7 +4,7 @@ import { switchedOff } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
 import { netboxIdOf } from '../pluginEndpoints.ts';
-import { RegistrationRefusal } from '../registrationRefusal.ts';
+import { RegistrationError } from '../registrationRefusal.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
@@ -18,7 +18,7 @@ export async function stageTargets(
   query: StageQuery,
 ): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'off' | 'job'>[]> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
-    throw error instanceof RegistrationRefusal ? ReplyError.application(422, error.message) : error;
+    throw error instanceof RegistrationError ? ReplyError.application(422, error.message) : error;
   });
   const endpoints = await plugin.endpoints.list();
   const clusters = await plugin.endpoints.clustersById();

@@ -45,7 +45,7 @@ function inHostHeader(host: string): string {
  * cross-origin page in the Origin header. Requests without Host are allowed, because browsers always send it and load
  * balancer health checks may not.
  */
-export function refuseForeignSites(headers: IncomingHttpHeaders, names: SiteNames): void {
+export function rejectCrossSiteRequests(headers: IncomingHttpHeaders, names: SiteNames): void {
   const { host, origin } = headers;
   if (host !== undefined && names.hosts !== null && !names.hosts.includes(withoutPort(host))) {
     throw ReplyError.detail(403, apiErrorMessages.hostNotAllowed());

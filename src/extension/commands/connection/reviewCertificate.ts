@@ -44,11 +44,11 @@ export async function reviewCertificate(services: Services, argument: unknown): 
       { withAddresses: setting.kind === 'proxmox' },
     ),
   );
-  const all = refusedCertificates(result);
+  const all = rejectedCertificates(result);
   const named = all.filter(({ endpoint }) => endpoint !== null && endpoint === endpointOf(argument));
-  const refused = named.length > 0 ? named : all;
-  if (refused.length > 0) {
-    const changed = await trustRefused(verified, refused);
+  const rejected = named.length > 0 ? named : all;
+  if (rejected.length > 0) {
+    const changed = await promptToTrust(verified, rejected);
     if (changed !== null) await services.registry.save(changed);
     return;
   }
@@ -67,7 +67,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
   if (answer === turnOn) await services.registry.save(verified);
 }
 
-interface RefusedCertificate {
+interface RejectedCertificate {
   readonly certificate: Certificate;
   /** `host:port`. */
   readonly endpoint: string | null;
@@ -75,7 +75,7 @@ interface RefusedCertificate {
   readonly cluster: ProbedCluster | null;
 }
 
-function refusedCertificates(result: ProbeResult): RefusedCertificate[] {
+function rejectedCertificates(result: ProbeResult): RejectedCertificate[] {
   if (result.state === 'failed') {
     const { certificate, endpoint } = result.error;
     return certificate === null ? [] : [{ certificate, endpoint, cluster: null }];
@@ -89,30 +89,30 @@ function refusedCertificates(result: ProbeResult): RefusedCertificate[] {
 }
 
 /** Returns the setting with the certificates that the user chose to trust, or `null` if the user declined. */
-async function trustRefused(
+async function promptToTrust(
   setting: ConnectionSetting,
-  refused: readonly RefusedCertificate[],
+  rejected: readonly RejectedCertificate[],
 ): Promise<ConnectionSetting | null> {
-  const [first] = refused;
+  const [first] = rejected;
   if (first === undefined) return null;
   if (setting.kind === 'proxmox' && first.cluster !== null) {
     const byAuthority = await offerAuthority(setting, first, first.cluster);
     if (byAuthority !== 'certificate') return byAuthority;
   }
   const isTrusted =
-    refused.length === 1
+    rejected.length === 1
       ? await confirmCertificate(first.certificate, setting.name, first.endpoint)
       : await confirmFingerprints(
           setting.name,
-          refused.map(({ endpoint, certificate }) => [endpoint ?? setting.name, certificate.fingerprint256]),
+          rejected.map(({ endpoint, certificate }) => [endpoint ?? setting.name, certificate.fingerprint256]),
         );
-  return isTrusted ? withPins(setting, refused) : null;
+  return isTrusted ? withPins(setting, rejected) : null;
 }
 
 /** Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts. */
 async function offerAuthority(
   setting: ProxmoxSetting,
-  { certificate }: RefusedCertificate,
+  { certificate }: RejectedCertificate,
   { key, name, endpoints, addresses }: ProbedCluster,
 ): Promise<ConnectionSetting | null | 'certificate'> {
   const meant = setting.clusters.find((cluster) => cluster.name === key);
@@ -152,8 +152,8 @@ async function offerAuthority(
 }
 
 /** Pins each certificate to the endpoint that presented it, because each node has its own. */
-function withPins(setting: ConnectionSetting, refused: readonly RefusedCertificate[]): ConnectionSetting {
-  const [first] = refused;
+function withPins(setting: ConnectionSetting, rejected: readonly RejectedCertificate[]): ConnectionSetting {
+  const [first] = rejected;
   if (setting.kind === 'aggregator' && first !== undefined)
     return { ...setting, fingerprint: first.certificate.fingerprint256 };
   if (setting.kind !== 'proxmox') return setting;
@@ -162,7 +162,7 @@ function withPins(setting: ConnectionSetting, refused: readonly RefusedCertifica
     clusters: setting.clusters.map((cluster) => ({
       ...cluster,
       endpoints: cluster.endpoints.map((node) => {
-        const offered = refused.find(({ endpoint }) => isEndpoint(node, endpoint));
+        const offered = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
         return offered === undefined ? node : pinned(node, offered.certificate.fingerprint256);
       }),
     })),

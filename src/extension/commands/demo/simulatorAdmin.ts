@@ -8,7 +8,7 @@ import { demoCommandMessages } from './demoCommandMessages.ts';
 
 const callDeadlineMs = 5_000;
 
-const refusalSchema = z.object({ error: z.string() });
+const errorBodySchema = z.object({ error: z.string() });
 
 /** Sends a command to the simulator. */
 export async function commandSimulator(
@@ -49,10 +49,10 @@ async function callSimulator(
   });
   const said: unknown = await reply.json().catch(() => null);
   if (reply.ok) return said;
-  const refusal = refusalSchema.safeParse(said);
+  const errorBody = errorBodySchema.safeParse(said);
   throw new OperatorError(
-    refusal.success
-      ? demoCommandMessages.rejected({ reason: plainText(refusal.data.error, 200) })
+    errorBody.success
+      ? demoCommandMessages.rejected({ reason: plainText(errorBody.data.error, 200) })
       : demoCommandMessages.rejectedWithStatus({ status: reply.status }),
   );
 }

@@ -5,7 +5,7 @@ import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { isItemEnded, isRunGood } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import { NotDone } from '../../../ui/plans/notDone.ts';
-import type { ApplyRefusal } from '../../../ui/plans/planGate.ts';
+import type { ApplyBlocker } from '../../../ui/plans/planGate.ts';
 import type { RunFollower } from '../../../ui/plans/runFollower.ts';
 import { runSentence } from '../../../ui/plans/runSection.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -26,7 +26,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   if (open === undefined) return;
   const { session } = open;
   await workbench.pages.openPlan(open);
-  if (await isRefused(open)) return;
+  if (await reportIfRejected(open)) return;
   const { plan } = session;
   const cluster = session.subject();
   if (plan === null || cluster === null) return;
@@ -41,7 +41,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
     throw new NotDone(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
-  if (await isRefused(open)) return;
+  if (await reportIfRejected(open)) return;
   let follower: RunFollower;
   try {
     follower = await session.apply();
@@ -141,19 +141,19 @@ async function tellEnd(workbench: IntentWorkbench, open: OpenIntent, follower: R
 }
 
 /** If the plan cannot be applied, shows the reason and returns `true`. */
-async function isRefused(open: OpenIntent): Promise<boolean> {
-  const [refusal] = open.session.refusals();
-  if (refusal === undefined) return false;
+async function reportIfRejected(open: OpenIntent): Promise<boolean> {
+  const [rejection] = open.session.blockers();
+  if (rejection === undefined) return false;
   await showFailure(
     open,
-    intentCommandMessages.notApplied({ document: documentLabel(open), reason: refusal.sentence }),
-    refusal,
+    intentCommandMessages.notApplied({ document: documentLabel(open), reason: rejection.sentence }),
+    rejection,
   );
   return true;
 }
 
-async function showFailure(open: OpenIntent, message: string, refusal?: ApplyRefusal): Promise<void> {
-  const choice = await showError(message, buttonFor(refusal));
+async function showFailure(open: OpenIntent, message: string, rejection?: ApplyBlocker): Promise<void> {
+  const choice = await showError(message, buttonFor(rejection));
   const clusterId = open.session.subject()?.id;
   if (choice === intentCommandMessages.planAgain())
     await vscode.commands.executeCommand('proxbox.intent.plan', open.uri);
@@ -163,8 +163,8 @@ async function showFailure(open: OpenIntent, message: string, refusal?: ApplyRef
     await vscode.commands.executeCommand('workbench.trust.manage');
 }
 
-function buttonFor(refusal: ApplyRefusal | undefined): string {
-  switch (refusal?.code) {
+function buttonFor(rejection: ApplyBlocker | undefined): string {
+  switch (rejection?.code) {
     case 'noQuorum':
     case 'quorumUnknown':
       return extensionMessages.openHaStatus();

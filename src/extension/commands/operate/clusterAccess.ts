@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { haRefusal, type OperateRefusal, operateRefusal } from '../../../ui/operations/operateGate.ts';
+import { checkHaAvailable, type OperationRejection, checkWriteAccess } from '../../../ui/operations/operateGate.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -58,16 +58,16 @@ export async function accessCluster(
   const entry = services.model.clusterEntry(clusterId);
   if (entry === undefined) return null;
   const { connection, record } = entry;
-  const whyNot = (): OperateRefusal | null =>
-    operateRefusal(poller.snapshot(connection.id), record.key, permission) ??
-    (permission === 'manage_ha' ? haRefusal(record) : null);
+  const whyNot = (): OperationRejection | null =>
+    checkWriteAccess(poller.snapshot(connection.id), record.key, permission) ??
+    (permission === 'manage_ha' ? checkHaAvailable(record) : null);
   // Another user may have turned on writes since the last poll.
   if (whyNot() !== null) await poller.refresh();
-  const refusal = whyNot();
-  if (refusal !== null) {
+  const rejection = whyNot();
+  if (rejection !== null) {
     const choice = await showWarning(
-      operationCommandMessages.notPossible({ operation: title, reason: refusal.sentence }),
-      ...(refusal.remedy === null ? [] : [extensionMessages.turnOnWrites()]),
+      operationCommandMessages.notPossible({ operation: title, reason: rejection.sentence }),
+      ...(rejection.remedy === null ? [] : [extensionMessages.turnOnWrites()]),
     );
     if (choice === undefined) return null;
     await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', clusterId);

@@ -8,7 +8,7 @@ import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { haMeaning, moveStops } from '../../../ui/operations/haMeaning.ts';
 import { missingGuest } from '../../../ui/operations/missingGuest.ts';
 import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
-import { type GuestRowVerb, guestRefusal, isHaVerb } from '../../../ui/operations/operateGate.ts';
+import { type GuestRowVerb, inapplicableReason, isHaVerb } from '../../../ui/operations/operateGate.ts';
 import { inRunOrder } from '../../../ui/operations/runOrder.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
@@ -30,16 +30,16 @@ export async function operateGuests(
 ): Promise<void> {
   const { model } = views.services;
   const byCluster = new Map<string, Guest[]>();
-  const refused: string[] = [];
+  const rejections: string[] = [];
   for (const id of guestIds) {
     // An HA resource can outlive its guest. In that case the resource row represents the guest.
     const resource = model.resource(id);
     const guest = model.guest(id) ?? (resource === undefined ? undefined : missingGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
-    const why = guestRefusal(verb, guest);
+    const why = inapplicableReason(verb, guest);
     if (why !== null)
-      refused.push(
+      rejections.push(
         operationCommandMessages.notPossibleFor({
           operation: verbWords[verb].title,
           guest: changeLabel(guest),
@@ -50,12 +50,12 @@ export async function operateGuests(
   }
   if (byCluster.size === 0)
     throw new OperatorError(
-      refused.length === 0
+      rejections.length === 0
         ? operationCommandMessages.guestsNotFound()
         : [
-            refused[0],
-            ...(refused.length > 1
-              ? [operationCommandMessages.moreRejected({ count: refused.length - 1 })]
+            rejections[0],
+            ...(rejections.length > 1
+              ? [operationCommandMessages.moreRejected({ count: rejections.length - 1 })]
               : []),
           ].join(' '),
     );

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { AuditUnavailable } from '../../../../src/aggregator/audit/auditUnavailable.ts';
 import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService, planLifeMs } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -84,11 +84,11 @@ describe('an apply run', () => {
     assert.ok(found);
     return found;
   };
-  const refused = async (work: Promise<unknown>, status: number, reason: string): Promise<IntentRefusal> => {
+  const rejected = async (work: Promise<unknown>, status: number, reason: string): Promise<ChangeRejectedError> => {
     try {
       await work;
     } catch (error) {
-      assert.ok(error instanceof IntentRefusal, String(error));
+      assert.ok(error instanceof ChangeRejectedError, String(error));
       assert.deepEqual([error.status, error.reason], [status, reason], error.detail);
       return error;
     }
@@ -165,7 +165,7 @@ describe('an apply run', () => {
 
   it('does not start for a key that may make none of its changes', async () => {
     const viewer = actorNamed('vera', ['view']);
-    await refused(
+    await rejected(
       service.apply.start(cluster, viewer, { runUuid: 'run-1', planHash: null, diffs: [create, retag] }),
       403,
       'permission_missing',
@@ -276,9 +276,9 @@ describe('an apply run', () => {
 
   it('is rejected until write access is enabled', async () => {
     settings = settingsWith({ writesEnabled: false });
-    await refused(start([create]), 403, 'writes_disabled');
+    await rejected(start([create]), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
-    await refused(start([create]), 403, 'endpoint_writes_disabled');
+    await rejected(start([create]), 403, 'endpoint_writes_disabled');
     assert.deepEqual(cluster.writes, []);
     assert.equal(await store.runs.find('run-1'), null);
   });
@@ -303,7 +303,7 @@ describe('an apply run', () => {
       { type: 'cluster', quorate: 0 },
       { type: 'node', name: 'pve1', online: 1 },
     ]);
-    await refused(start([create]), 409, 'not_quorate');
+    await rejected(start([create]), 409, 'not_quorate');
     assert.deepEqual(cluster.writes, []);
   });
 
@@ -340,8 +340,8 @@ describe('an apply run', () => {
 
     it('is rejected with different changes or a different actor', async () => {
       await run([create]);
-      await refused(start([retag]), 409, 'run_uuid_reused');
-      await refused(
+      await rejected(start([retag]), 409, 'run_uuid_reused');
+      await rejected(
         service.apply.start(cluster, actorNamed('eve'), {
           runUuid: 'run-1',
           planHash: null,
@@ -367,7 +367,7 @@ describe('an apply run', () => {
 
     it('is rejected for an actor other than the author of the plan', async () => {
       const planHash = await planned([create]);
-      await refused(
+      await rejected(
         service.apply.start(cluster, actorNamed('eve'), { runUuid: 'run-1', planHash, diffs: [create] }),
         409,
         'plan_mismatch',
@@ -377,9 +377,9 @@ describe('an apply run', () => {
     it('is rejected with the differences when the live state has changed', async () => {
       const planHash = await planned([create, retag]);
       cluster.setConfig('pve1', 'qemu', 106, { name: 'web-01', cores: 4, digest: 'later' });
-      const refusal = await refused(start([create, retag], { planHash }), 409, 'plan_state_moved');
+      const rejection = await rejected(start([create, retag], { planHash }), 409, 'plan_state_moved');
       assert.deepEqual(
-        (refusal.extra.moved as { vmid: number }[]).map(({ vmid }) => vmid),
+        (rejection.extra.moved as { vmid: number }[]).map(({ vmid }) => vmid),
         [106],
       );
       assert.deepEqual(cluster.writes, []);
@@ -387,10 +387,10 @@ describe('an apply run', () => {
 
     it('is rejected when the plan is expired, unknown or for other changes', async () => {
       const planHash = await planned([create]);
-      await refused(start([retag], { planHash }), 409, 'plan_mismatch');
-      await refused(start([create], { planHash: 'none' }), 409, 'plan_unknown');
+      await rejected(start([retag], { planHash }), 409, 'plan_mismatch');
+      await rejected(start([create], { planHash: 'none' }), 409, 'plan_unknown');
       await clock.advance(planLifeMs);
-      await refused(start([create], { planHash }), 409, 'plan_expired');
+      await rejected(start([create], { planHash }), 409, 'plan_expired');
     });
 
     it('treats the plan as expired only when the cluster agrees or reports no time', async () => {
@@ -400,10 +400,10 @@ describe('an apply run', () => {
       service = startProcess('two');
       for (const aheadS of [planLifeMs / 1000, -3_600]) {
         cluster.tellsTime('pve1', rightClock, aheadS);
-        await refused(start([create], { planHash }), 409, 'plan_expired');
+        await rejected(start([create], { planHash }), 409, 'plan_expired');
       }
       cluster.answers.delete('/nodes/pve1/time');
-      await refused(start([create], { planHash }), 409, 'plan_expired');
+      await rejected(start([create], { planHash }), 409, 'plan_expired');
       cluster.tellsTime('pve1', rightClock, 60);
       await run([create], { planHash });
       assert.equal(cluster.writes.length, 1);
@@ -514,8 +514,8 @@ describe('an apply run', () => {
       ['succeeded', 'cancelled'],
     );
     assert.equal(found?.run.overall, 'partial');
-    await refused(service.runs.cancel('run-1', mira), 409, 'run_ended');
-    await refused(service.runs.cancel('none', mira), 404, 'run_unknown');
+    await rejected(service.runs.cancel('run-1', mira), 409, 'run_ended');
+    await rejected(service.runs.cancel('none', mira), 404, 'run_unknown');
   });
 
   it('emits a replayable event for each change', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -82,15 +82,15 @@ export class DeletionHarness {
 }
 
 /** Asserts that a call is rejected with this status and reason, and returns the error. */
-export async function refused(
+export async function assertRejected(
   work: Promise<unknown>,
   status: number,
   reason: string,
-): Promise<IntentRefusal> {
+): Promise<ChangeRejectedError> {
   try {
     await work;
   } catch (error) {
-    assert.ok(error instanceof IntentRefusal, String(error));
+    assert.ok(error instanceof ChangeRejectedError, String(error));
     assert.deepEqual([error.status, error.reason], [status, reason], error.detail);
     return error;
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -59,11 +59,11 @@ describe('deletion requests', () => {
     service = startProcess('one');
   });
 
-  const refused = async (work: Promise<unknown>, status: number, reason: string): Promise<IntentRefusal> => {
+  const rejected = async (work: Promise<unknown>, status: number, reason: string): Promise<ChangeRejectedError> => {
     try {
       await work;
     } catch (error) {
-      assert.ok(error instanceof IntentRefusal, String(error));
+      assert.ok(error instanceof ChangeRejectedError, String(error));
       assert.deepEqual([error.status, error.reason], [status, reason], error.detail);
       return error;
     }
@@ -122,12 +122,12 @@ describe('deletion requests', () => {
 
     it('cannot be approved by the requester, whatever their permissions', async () => {
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
-      await refused(
+      await rejected(
         service.deletions.approve(1, actorNamed('mira', both), target),
         403,
         'self_approval_not_allowed',
       );
-      await refused(
+      await rejected(
         service.deletions.approve(1, actorNamed('mira'), target),
         403,
         'self_approval_not_allowed',
@@ -138,7 +138,7 @@ describe('deletion requests', () => {
 
     it('cannot be approved with another key or spelling of the same person', async () => {
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
-      await refused(
+      await rejected(
         service.deletions.approve(1, { ...actorNamed('Mira ', both), keyId: 'other' }, target),
         403,
         'self_approval_not_allowed',
@@ -148,12 +148,12 @@ describe('deletion requests', () => {
     it('cannot be approved with a key that the requester created or rotated', async () => {
       await service.deletions.request(cluster, mira, wish);
       for (const maker of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
-        await refused(
+        await rejected(
           service.deletions.approve(1, { ...tom, keyMadeBy: maker, keyMakers: [maker] }, target),
           403,
           'key_made_by_requester',
         );
-      await refused(
+      await rejected(
         service.deletions.approve(1, { ...tom, keyMadeBy: 'zed', keyMakers: ['zed', 'mira'] }, target),
         403,
         'key_made_by_requester',
@@ -176,7 +176,7 @@ describe('deletion requests', () => {
     it('treat lookalike names as the same person', async () => {
       await service.deletions.request(cluster, mira, wish);
       for (const name of ['mira\uFE0F', '\u3164mira', 'm\u0131ra', 'mir\u0061\u0301', '\u200bMira'])
-        await refused(
+        await rejected(
           service.deletions.approve(1, actorNamed(name, both), target),
           403,
           'self_approval_not_allowed',
@@ -188,34 +188,34 @@ describe('deletion requests', () => {
       await service.deletions.request(cluster, actorNamed('mira', both), wish);
       assert.equal((await service.deletions.approve(1, actorNamed('mira', both), target)).state, 'approved');
       settings = settingsWith();
-      await refused(service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
+      await rejected(service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
       assert.deepEqual(cluster.destroys, []);
     });
 
     it('need a separate permission for approval', async () => {
       await service.deletions.request(cluster, mira, wish);
-      await refused(
+      await rejected(
         service.deletions.approve(1, actorNamed('ann', ['view', 'intent_delete_vm']), target),
         403,
         'permission_missing',
       );
-      await refused(service.deletions.request(cluster, tom, wish), 403, 'permission_missing');
+      await rejected(service.deletions.request(cluster, tom, wish), 403, 'permission_missing');
     });
   });
 
   it('can be executed and rejected only with the required permissions', async () => {
     await approved();
-    await refused(
+    await rejected(
       service.executor.execute(1, actorNamed('vera', ['view', 'admin']), target),
       403,
       'permission_missing',
     );
-    await refused(
+    await rejected(
       service.executor.execute(1, actorNamed('vera', ['view', 'intent_delete_lxc']), target),
       403,
       'permission_missing',
     );
-    await refused(
+    await rejected(
       service.deletions.reject(1, actorNamed('vera', ['view', 'intent_delete_vm']), 'not mine'),
       403,
       'permission_missing',
@@ -254,7 +254,7 @@ describe('deletion requests', () => {
       it(`do not destroy the guest when ${what}`, async () => {
         await approved();
         afterClaim(change);
-        await refused(service.executor.execute(1, tom, target), status, reason);
+        await rejected(service.executor.execute(1, tom, target), status, reason);
         assert.deepEqual([await stateOf(), cluster.destroys], ['approved', []]);
         assert.ok(journal.lines.includes('tom deletion_request_execute qemu/105 blocked'));
       });
@@ -262,17 +262,17 @@ describe('deletion requests', () => {
 
   it('require write access at every step that changes Proxmox', async () => {
     settings = settingsWith({ writesEnabled: false });
-    await refused(service.deletions.request(cluster, mira, wish), 403, 'writes_disabled');
+    await rejected(service.deletions.request(cluster, mira, wish), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
-    await refused(service.deletions.request(cluster, mira, wish), 403, 'endpoint_writes_disabled');
+    await rejected(service.deletions.request(cluster, mira, wish), 403, 'endpoint_writes_disabled');
     settings = settingsWith();
     await service.deletions.request(cluster, mira, wish);
     settings = settingsWith({ writesEnabled: false });
-    await refused(service.deletions.approve(1, tom, target), 403, 'writes_disabled');
+    await rejected(service.deletions.approve(1, tom, target), 403, 'writes_disabled');
     settings = settingsWith();
     await service.deletions.approve(1, tom, target);
     settings = settingsWith({ writesEnabled: false });
-    await refused(service.executor.execute(1, tom, target), 403, 'writes_disabled');
+    await rejected(service.executor.execute(1, tom, target), 403, 'writes_disabled');
     assert.deepEqual(
       journal.lines.filter((line) => line.endsWith('blocked')),
       ['tom deletion_request_approve qemu/105 blocked', 'tom deletion_request_execute qemu/105 blocked'],
@@ -288,15 +288,15 @@ describe('deletion requests', () => {
   it('require the exact target to be repeated for approval and execution', async () => {
     await service.deletions.request(cluster, mira, wish);
     for (const wrong of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
-      await refused(service.deletions.approve(1, tom, { ...target, ...wrong }), 409, 'target_mismatch');
+      await rejected(service.deletions.approve(1, tom, { ...target, ...wrong }), 409, 'target_mismatch');
     await service.deletions.approve(1, tom, target);
-    await refused(service.executor.execute(1, tom, { ...target, vmid: 106 }), 409, 'target_mismatch');
-    await refused(service.deletions.approve(99, tom, target), 404, 'deletion_request_unknown');
+    await rejected(service.executor.execute(1, tom, { ...target, vmid: 106 }), 409, 'target_mismatch');
+    await rejected(service.deletions.approve(99, tom, target), 404, 'deletion_request_unknown');
   });
 
   it('allow only valid state transitions', async () => {
     await service.deletions.request(cluster, mira, wish);
-    await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
+    await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
     await service.deletions.approve(1, tom, target);
     assert.equal(
       (await service.deletions.approve(1, tom, target)).state,
@@ -304,29 +304,29 @@ describe('deletion requests', () => {
       'the same decision again is fine',
     );
     await service.executor.execute(1, tom, target);
-    await refused(service.deletions.approve(1, tom, target), 409, 'wrong_state');
-    await refused(service.deletions.reject(1, tom, 'too late'), 409, 'wrong_state');
-    await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
+    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
+    await rejected(service.deletions.reject(1, tom, 'too late'), 409, 'wrong_state');
+    await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
     taskEnds('unexpected status');
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'failed');
-    await refused(service.deletions.approve(1, tom, target), 409, 'wrong_state');
-    await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
+    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
+    await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
     assert.equal((await service.deletions.reject(1, tom, 'give up')).state, 'rejected');
     assert.equal((await service.deletions.reject(1, tom, 'give up')).state, 'rejected');
-    await refused(service.deletions.approve(1, tom, target), 409, 'wrong_state');
+    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
     assert.equal(cluster.destroys.length, 1);
   });
 
   it('are not created for a protected guest', async () => {
     configure({ protection: 1 });
-    await refused(service.deletions.request(cluster, mira, wish), 409, 'guest_protected');
+    await rejected(service.deletions.request(cluster, mira, wish), 409, 'guest_protected');
   });
 
   it('are limited to one open request per guest', async () => {
     await service.deletions.request(cluster, mira, wish);
-    const refusal = await refused(service.deletions.request(cluster, mira, wish), 409, 'already_requested');
-    assert.equal(refusal.extra.deletion_request_id, 1);
+    const rejection = await rejected(service.deletions.request(cluster, mira, wish), 409, 'already_requested');
+    assert.equal(rejection.extra.deletion_request_id, 1);
   });
 
   it('remove only their own tag when they are rejected', async () => {
@@ -350,7 +350,7 @@ describe('deletion requests', () => {
     await service.cleanup.round();
     assert.equal(await stateOf(), 'pending');
     await clock.advance(1);
-    await refused(service.deletions.approve(1, tom, target), 409, 'expired');
+    await rejected(service.deletions.approve(1, tom, target), 409, 'expired');
     const record = await store.deletions.find(1);
     assert.deepEqual([record?.state, record?.reject_reason, record?.tagged], ['rejected', 'TTL', 0]);
     await service.cleanup.round();
@@ -370,7 +370,7 @@ describe('deletion requests', () => {
     cluster.set('/nodes', []);
     clock = new FakeClock(rightClock.now() + 80 * dayMs);
     service = startProcess('three');
-    await refused(service.executor.execute(1, tom, target), 409, 'expired');
+    await rejected(service.executor.execute(1, tom, target), 409, 'expired');
     assert.equal(await stateOf(), 'approved', 'the cluster did not confirm the time');
   });
 
@@ -383,7 +383,7 @@ describe('deletion requests', () => {
     await settle();
     assert.equal(await stateOf(), 'approved', 'an approval restarts the expiry period');
     await clock.advance(1);
-    await refused(service.executor.execute(1, tom, target), 409, 'expired');
+    await rejected(service.executor.execute(1, tom, target), 409, 'expired');
     assert.deepEqual(cluster.destroys, []);
     assert.deepEqual(
       (await store.deletions.history(1)).map((step) => [step.from_state, step.to_state, step.note]).at(-1),
@@ -449,7 +449,7 @@ describe('deletion requests', () => {
       it(`are not executed when it ${what}`, async () => {
         await approved();
         change();
-        await refused(service.executor.execute(1, tom, target), 409, reason);
+        await rejected(service.executor.execute(1, tom, target), 409, reason);
         assert.deepEqual(cluster.destroys, []);
         assert.equal(await stateOf(), 'approved');
       });
@@ -466,11 +466,11 @@ describe('deletion requests', () => {
         change();
         const compared = await service.deletions.compare(1);
         assert.deepEqual([compared.live, compared.material], ['changed', true]);
-        const refusal = await refused(service.deletions.approve(1, tom, target), 409, 'guest_changed');
-        assert.deepEqual(refusal.extra.changed, parts);
+        const rejection = await rejected(service.deletions.approve(1, tom, target), 409, 'guest_changed');
+        assert.deepEqual(rejection.extra.changed, parts);
         assert.equal(await stateOf(), 'pending');
         assert.ok(journal.lines.includes('tom deletion_request_approve qemu/105 blocked'));
-        await refused(service.executor.execute(1, tom, target), 409, 'wrong_state');
+        await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
       });
 
     it('are approved when only its notes and tags differ', async () => {
@@ -484,7 +484,7 @@ describe('deletion requests', () => {
     it('are blocked when the cluster does not respond', async () => {
       await approved();
       cluster.set('/cluster/status', new HttpFailure('timeout', 'pve1', 'no answer'));
-      await refused(service.executor.execute(1, tom, target), 502, 'cluster_unreachable');
+      await rejected(service.executor.execute(1, tom, target), 502, 'cluster_unreachable');
       assert.deepEqual(cluster.destroys, []);
     });
   });
@@ -504,7 +504,7 @@ describe('deletion requests', () => {
   it('destroy nothing when the audit log cannot be written', async () => {
     await approved();
     journal.fail();
-    await refused(service.executor.execute(1, tom, target), 503, 'journal_unavailable');
+    await rejected(service.executor.execute(1, tom, target), 503, 'journal_unavailable');
     assert.deepEqual(cluster.destroys, []);
     assert.equal(await stateOf(), 'approved');
   });
@@ -513,11 +513,11 @@ describe('deletion requests', () => {
     const isLocked = () =>
       Promise.reject(new HttpFailure('httpError', 'pve1', 'VM is locked', { httpStatus: 500 }));
     /** Executes a request that Proxmox rejects, either in its response or in its task. */
-    const refusedBy = async (what: 'answer' | 'task'): Promise<void> => {
+    const executeAndFail = async (what: 'answer' | 'task'): Promise<void> => {
       const take = cluster.onDestroy;
       if (what === 'answer') cluster.onDestroy = isLocked;
       const execution = service.executor.execute(1, tom, target);
-      const reported = what === 'answer' ? refused(execution, 502, 'proxmox_error') : execution;
+      const reported = what === 'answer' ? rejected(execution, 502, 'proxmox_error') : execution;
       if (what === 'task') taskEnds('VM is locked (backup)');
       await clock.advance(5_000);
       await reported;
@@ -527,7 +527,7 @@ describe('deletion requests', () => {
     for (const what of ['answer', 'task'] as const)
       it(`stay approved with the reason until a user executes them again (error in the ${what})`, async () => {
         await approved();
-        await refusedBy(what);
+        await executeAndFail(what);
         const record = await store.deletions.find(1);
         assert.deepEqual([record?.state, record?.authorizer, record?.executed_by], ['approved', 'tom', null]);
         assert.match(
@@ -539,7 +539,7 @@ describe('deletion requests', () => {
         await service.cleanup.round();
         await clock.advance(5_000);
         assert.equal(cluster.destroys.length, 1, 'nothing is sent automatically');
-        await refused(
+        await rejected(
           service.executor.execute(1, actorNamed('anna', ['view']), target),
           403,
           'permission_missing',
@@ -554,15 +554,15 @@ describe('deletion requests', () => {
 
     it('cannot be executed again after the guest has changed', async () => {
       await approved();
-      await refusedBy('task');
+      await executeAndFail('task');
       configure({ scsi1: 'ceph:vm-105-disk-1,size=1T' });
-      await refused(service.executor.execute(1, tom, target), 409, 'guest_changed');
+      await rejected(service.executor.execute(1, tom, target), 409, 'guest_changed');
       assert.equal(cluster.destroys.length, 1);
     });
 
     it('do not mistake the task of the previous attempt for the new one', async () => {
       await approved();
-      await refusedBy('task');
+      await executeAndFail('task');
       assert.equal((await store.deletions.find(1))?.upid, upid, 'its log can be read');
       cluster.onDestroy = () => new Promise(() => undefined);
       void service.executor.execute(1, tom, target);

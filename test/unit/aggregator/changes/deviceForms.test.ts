@@ -55,7 +55,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
     disks: [{ key, storage: 'ceph', size_gib: 8, ...options }],
   });
 
-  const refused: readonly (readonly [string, Kind, object, RegExp])[] = [
+  const rejected: readonly (readonly [string, Kind, object, RegExp])[] = [
     [
       'an unknown model',
       'qemu',
@@ -177,7 +177,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
       messagePattern(guestSettingMessages.duplicateInterfaceName, { name: 'eth1' }),
     ],
   ];
-  for (const [what, kind, payload, message] of refused)
+  for (const [what, kind, payload, message] of rejected)
     it(`blocks ${what}`, async () => {
       const { verdict, findings } = await planned(kind, payload);
       assert.equal(verdict, 'blocked');

@@ -32,7 +32,7 @@ describe('the disks of a plan', () => {
   };
   const disk = (value: string, rest: object = {}) => ({ disks: [{ key: 'scsi1', value, ...rest }] });
 
-  const refusals: readonly (readonly [string, Kind, object, string])[] = [
+  const rejections: readonly (readonly [string, Kind, object, string])[] = [
     ['a missing storage', 'qemu', disk('nosuch:32'), 'storage_unknown'],
     ['a storage without enough space', 'qemu', disk('ceph:999999'), 'storage_full'],
     ['a storage for other content', 'qemu', disk('local:8'), 'storage_content'],
@@ -87,7 +87,7 @@ describe('the disks of a plan', () => {
     ['a root volume without a storage', 'lxc', {}, 'storage_content'],
     ['a folder of the node', 'lxc', { disks: [{ value: '/etc,mp=/mnt' }] }, 'volume_not_offered'],
   ];
-  for (const [what, kind, payload, code] of refusals)
+  for (const [what, kind, payload, code] of rejections)
     it(`are blocked with ${what}`, async () => {
       const verdict = await planned('create', kind, payload);
       assert.deepEqual([verdict.verdict, verdict.reason], ['blocked', code], verdict.message ?? '');

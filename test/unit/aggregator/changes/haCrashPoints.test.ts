@@ -114,10 +114,10 @@ describe('an HA operation whose response is lost', () => {
   });
 
   it('names the missing privilege', async () => {
-    const refused = new HttpFailure('forbidden', 'pve1:8006', 'Permission check failed (/, Sys.Console)', {
+    const rejected = new HttpFailure('forbidden', 'pve1:8006', 'Permission check failed (/, Sys.Console)', {
       httpStatus: 403,
     });
-    const [state] = (await endsWith(refused, false)) ?? [];
+    const [state] = (await endsWith(rejected, false)) ?? [];
     assert.deepEqual(state, [
       'failed',
       `${changeServiceMessages.proxmoxError({ error: 'Permission check failed (/, Sys.Console)' })} ${changeServiceMessages.nothingChanged()}`,

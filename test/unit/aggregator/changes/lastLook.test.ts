@@ -3,7 +3,7 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { DeletionHarness, mira, refused, target, tom, wish } from './deletionHarness.ts';
+import { DeletionHarness, mira, assertRejected, target, tom, wish } from './deletionHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';
 
 describe('the final check before a destroy', () => {
@@ -34,13 +34,13 @@ describe('the final check before a destroy', () => {
     onClaim(() => {
       harness.settings = settingsWith({ writesEnabled: false });
     });
-    await refused(harness.service.executor.execute(1, tom, target), 403, 'writes_disabled');
+    await assertRejected(harness.service.executor.execute(1, tom, target), 403, 'writes_disabled');
     await ended(messagePattern(changeServiceMessages.writesDisabled));
   });
 
   it('fails when the guest was started', async () => {
     onClaim(() => harness.cluster.change(105, { status: 'running' }));
-    await refused(harness.service.executor.execute(1, tom, target), 409, 'guest_not_stopped');
+    await assertRejected(harness.service.executor.execute(1, tom, target), 409, 'guest_not_stopped');
     await ended(messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }));
   });
 
@@ -51,7 +51,7 @@ describe('the final check before a destroy', () => {
         scsi1: 'local-lvm:vm-105-disk-1,size=1T',
       }),
     );
-    await refused(harness.service.executor.execute(1, tom, target), 409, 'guest_changed');
+    await assertRejected(harness.service.executor.execute(1, tom, target), 409, 'guest_changed');
     await ended(messagePattern(approvalRequestMessages.changedSinceApproval));
   });
 });
@@ -66,24 +66,24 @@ describe('the guards of an approval request', () => {
 
   it('block execution without the permission to delete or approve', async () => {
     const vera = actorNamed('vera', ['view', 'intent_delete_lxc', 'intent_update_vm']);
-    await refused(harness.service.executor.execute(1, vera, target), 403, 'permission_missing');
+    await assertRejected(harness.service.executor.execute(1, vera, target), 403, 'permission_missing');
     assert.deepEqual(harness.cluster.destroys, []);
     assert.equal((await harness.record()).state, 'approved');
   });
 
   it("block rejecting another user's request without the permission to approve", async () => {
     const ann = actorNamed('ann', ['view', 'intent_delete_vm']);
-    await refused(harness.service.deletions.reject(1, ann, 'mine now'), 403, 'permission_missing');
+    await assertRejected(harness.service.deletions.reject(1, ann, 'mine now'), 403, 'permission_missing');
     assert.equal((await harness.record()).state, 'approved');
   });
 
   it('block a caller who repeats the wrong node or guest type', async () => {
-    await refused(
+    await assertRejected(
       harness.service.executor.execute(1, tom, { ...target, node: 'pve2' }),
       409,
       'target_mismatch',
     );
-    await refused(
+    await assertRejected(
       harness.service.executor.execute(1, tom, { ...target, kind: 'lxc' }),
       409,
       'target_mismatch',
@@ -97,20 +97,20 @@ describe('the guards of an approval request', () => {
     await harness.service.deletions.request(harness.cluster, both, wish);
     await harness.service.deletions.approve(1, both, target);
     harness.settings = settingsWith();
-    await refused(harness.service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
+    await assertRejected(harness.service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
     assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 blocked'));
   });
 
   it("require the guest's actual node and type in a new request", async () => {
     harness = new DeletionHarness();
     const { deletions } = harness.service;
-    await refused(
+    await assertRejected(
       deletions.request(harness.cluster, mira, { ...wish, node: 'pve2' }),
       409,
       'target_mismatch',
     );
     const lxc = actorNamed('mira', ['view', 'intent_delete_lxc']);
-    await refused(deletions.request(harness.cluster, lxc, { ...wish, kind: 'lxc' }), 409, 'target_mismatch');
+    await assertRejected(deletions.request(harness.cluster, lxc, { ...wish, kind: 'lxc' }), 409, 'target_mismatch');
     assert.deepEqual(await harness.store.deletions.list({ limit: 9 }), []);
   });
 });

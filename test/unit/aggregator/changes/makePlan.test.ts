@@ -78,7 +78,7 @@ describe('a plan', () => {
       );
     });
 
-    const refusals: readonly (readonly [string, IntentDiff, string])[] = [
+    const rejections: readonly (readonly [string, IntentDiff, string])[] = [
       ['a VMID that is taken', create({ vmid: 105 }), 'vmid_taken'],
       ['an unknown node', create({ node: 'pve9' }), 'node_unknown'],
       ['a node that is offline', create({ node: 'pve3' }), 'node_offline'],
@@ -120,7 +120,7 @@ describe('a plan', () => {
       ],
       ['a firewall change', { op: 'create', kind: 'firewall', payload: {} }, 'firewall_not_offered'],
     ];
-    for (const [what, diff, code] of refusals)
+    for (const [what, diff, code] of rejections)
       it(`is blocked by ${what}`, async () => {
         const verdict = await verdictOf(diff);
         assert.equal(verdict.verdict, 'blocked');
@@ -289,7 +289,7 @@ describe('a plan', () => {
       assert.equal((await verdictOf(update({ cores: 4 }))).reason, 'update_requires_vm_stop');
     });
 
-    const refusals: readonly (readonly [string, IntentDiff, string])[] = [
+    const rejections: readonly (readonly [string, IntentDiff, string])[] = [
       ['a missing guest', update({ vmid: 150 }), 'guest_missing'],
       ['a guest on another node', update({ node: 'pve2', cores: 4 }), 'toctou_mismatch'],
       ['a guest of the other kind', update({ vmid: 201, node: 'pve2' }), 'guest_kind'],
@@ -305,7 +305,7 @@ describe('a plan', () => {
         'disk_cannot_shrink',
       ],
     ];
-    for (const [what, diff, code] of refusals)
+    for (const [what, diff, code] of rejections)
       it(`is blocked by ${what}`, async () => {
         const verdict = await verdictOf(diff);
         assert.equal(verdict.verdict, 'blocked');

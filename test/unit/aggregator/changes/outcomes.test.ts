@@ -355,10 +355,10 @@ describe('the outcome of a destroy', () => {
   });
 
   it('is empty when the guest still exists, and unknown when the worker died', async () => {
-    const refused = await ended('VM is locked (backup)');
-    assert.deepEqual([refused.state, refused.outcome], ['approved', null]);
+    const rejected = await ended('VM is locked (backup)');
+    assert.deepEqual([rejected.state, rejected.outcome], ['approved', null]);
     assert.match(
-      refused.text,
+      rejected.text,
       patternSequence(/is locked/, messagePattern(approvedActionMessages.notDeleted)),
     );
     harness = new DeletionHarness();

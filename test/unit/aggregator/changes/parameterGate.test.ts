@@ -131,7 +131,7 @@ describe('the parameters that reach Proxmox', () => {
             }
         });
 
-  const refusals: readonly (readonly [string, Kind, object, string])[] = [
+  const rejections: readonly (readonly [string, Kind, object, string])[] = [
     [
       'a disk given twice',
       'qemu',
@@ -194,7 +194,7 @@ describe('the parameters that reach Proxmox', () => {
     ],
     ['an unknown model', 'qemu', { nics: [{ value: 'fast,bridge=vmbr0' }] }, 'device_option_unknown'],
   ];
-  for (const [what, kind, payload, code] of refusals)
+  for (const [what, kind, payload, code] of rejections)
     it(`are not built from ${what}`, async () => {
       for (const op of ['create', 'update'] as const) {
         const { calls, verdict } = await prepared(diffOf(op, kind, payload));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -24,9 +24,9 @@ describe('reading the log of a task', () => {
         texts.slice(start, start + 1_000).map((t, index) => ({ n: start + index + 1, t })),
       );
   };
-  const refusedWith = async (work: Promise<unknown>, status: number): Promise<void> => {
+  const assertRejects = async (work: Promise<unknown>, status: number): Promise<void> => {
     await assert.rejects(work, (error) => {
-      assert.ok(error instanceof IntentRefusal);
+      assert.ok(error instanceof ChangeRejectedError);
       assert.equal(error.status, status);
       assert.match(error.detail, messagePattern(changeServiceMessages.taskLogUnreadable, { cluster: 'lab' }));
       return true;
@@ -73,10 +73,10 @@ describe('reading the log of a task', () => {
   it('names the cluster in the error when the log cannot be read', async () => {
     logIs(['one']);
     cluster.set(`${base}/status`, lost());
-    await refusedWith(readTaskLog(cluster, upid, clock), 502);
+    await assertRejects(readTaskLog(cluster, upid, clock), 502);
     cluster.set(`${base}/status`, { status: 'running' });
     cluster.set(`${base}/log?start=0&limit=1000`, 'no list');
-    await refusedWith(readTaskLog(cluster, upid, clock), 502);
+    await assertRejects(readTaskLog(cluster, upid, clock), 502);
   });
 
   it('times out', async () => {
@@ -85,7 +85,7 @@ describe('reading the log of a task', () => {
       key: 'lab',
       api: { ...cluster.api, get: () => new Promise<never>(() => undefined) },
     };
-    const reading = refusedWith(readTaskLog(silent, upid, clock), 504);
+    const reading = assertRejects(readTaskLog(silent, upid, clock), 504);
     await clock.advance(10_000);
     await reading;
   });

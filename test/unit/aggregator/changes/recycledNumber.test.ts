@@ -3,7 +3,7 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, refused, tom } from './deletionHarness.ts';
+import { DeletionHarness, assertRejected, tom } from './deletionHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 const container = { vmid: 201, node: 'pve2', kind: 'lxc' } as const;
@@ -33,9 +33,9 @@ describe('a container recreated with the same VMID', () => {
   it('is not destroyed under the approval for its predecessor', async () => {
     await harness.service.deletions.approve(1, tom, container);
     makeAnew();
-    const refusal = await refused(harness.service.executor.execute(1, tom, container), 409, 'guest_replaced');
+    const rejection = await assertRejected(harness.service.executor.execute(1, tom, container), 409, 'guest_replaced');
     assert.match(
-      refusal.detail,
+      rejection.detail,
       patternSequence(
         messagePattern(approvalRequestMessages.tagLost),
         messagePattern(approvedActionMessages.notDeleted),
@@ -47,7 +47,7 @@ describe('a container recreated with the same VMID', () => {
   it('cannot be approved, and is shown as replaced', async () => {
     makeAnew();
     assert.equal((await harness.service.deletions.compare(1)).live, 'replaced');
-    await refused(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
+    await assertRejected(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
   });
 
   it('counts as the same guest while it has the pending-deletion tag', async () => {

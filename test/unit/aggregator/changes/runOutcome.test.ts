@@ -5,7 +5,7 @@ describe('the audit log result of a run', () => {
   const done = { status: 'succeeded', outcome: 'done' } as const;
   const waits = { status: 'succeeded', outcome: 'waits_for_restart' } as const;
   const warned = { status: 'succeeded', outcome: 'done_with_warnings' } as const;
-  const refused = { status: 'failed', outcome: 'refused' } as const;
+  const rejected = { status: 'failed', outcome: 'refused' } as const;
   const partly = { status: 'failed', outcome: 'partly_done' } as const;
   const unknown = { status: 'outcome_unknown', outcome: 'unknown' } as const;
   const filed = { status: 'delete-pending-approval', outcome: null } as const;
@@ -15,10 +15,10 @@ describe('the audit log result of a run', () => {
     [[done, done], 'succeeded', 'done'],
     [[done, waits], 'succeeded', 'waits_for_restart'],
     [[waits, warned], 'succeeded', 'done_with_warnings'],
-    [[done, refused], 'failed', 'partly_done'],
+    [[done, rejected], 'failed', 'partly_done'],
     [[done, cancelled], 'failed', 'partly_done'],
     [[partly], 'failed', 'partly_done'],
-    [[refused], 'failed', 'refused'],
+    [[rejected], 'failed', 'refused'],
     [[done, unknown], 'outcome_unknown', 'unknown'],
     [[filed], 'succeeded', null],
     [[cancelled], 'failed', null],

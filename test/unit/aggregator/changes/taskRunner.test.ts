@@ -105,8 +105,8 @@ describe('the task runner', () => {
 
   it('keeps the reason of a refusal although a similar task has just ended', async () => {
     addTask();
-    const refusal = new HttpFailure('httpError', 'pve1:8006', 'VM 105 not running', { httpStatus: 500 });
-    const result = await settled(failing(refusal));
+    const rejection = new HttpFailure('httpError', 'pve1:8006', 'VM 105 not running', { httpStatus: 500 });
+    const result = await settled(failing(rejection));
     assert.ok(result.state === 'refused');
     assert.equal(result.message, 'VM 105 not running');
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
 import { DeletionHarness, target, wish } from './deletionHarness.ts';
@@ -14,14 +14,14 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
     clusterOf: async () => cluster,
   });
   // Only the approval matters, so the guest need not be destroyed.
-  service.executor.execute = () => Promise.reject(new IntentRefusal(409, 'not_executed', ''));
+  service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
   for (const attempt of [
     () => netbox.carryOut(77, target, actor),
     () => service.deletions.request(cluster, actor, wish),
     () => service.deletions.approve(1, actor, target),
     () => netbox.carryOut(1, target, actor),
   ])
-    await attempt().catch((error: unknown) => assert.ok(error instanceof IntentRefusal, String(error)));
+    await attempt().catch((error: unknown) => assert.ok(error instanceof ChangeRejectedError, String(error)));
   await service.dispose();
   return (await store.deletions.find(1))?.authorizer != null;
 }

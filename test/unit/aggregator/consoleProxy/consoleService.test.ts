@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { WebSocket } from 'ws';
 import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
-import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { consoleProxyMessages } from '../../../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -61,7 +61,7 @@ function harness() {
   const state = {
     answers,
     /** While set, Proxmox fails to open consoles with this error. */
-    refusal: null as HttpFailure | null,
+    rejection: null as HttpFailure | null,
     /** Opening a console waits for this promise. */
     opening: Promise.resolve(),
     isJournalAway: false,
@@ -92,7 +92,7 @@ function harness() {
     consolesOf: () => ({
       async openConsole() {
         await state.opening;
-        if (state.refusal !== null) throw state.refusal;
+        if (state.rejection !== null) throw state.rejection;
         const socket = new FakeSocket();
         sockets.push(socket);
         return {
@@ -119,30 +119,30 @@ function harness() {
     clock,
     logger: nullLogger,
   });
-  const refusal = async (body: Parameters<ConsoleService['open']>[0]): Promise<IntentRefusal> => {
+  const rejection = async (body: Parameters<ConsoleService['open']>[0]): Promise<ChangeRejectedError> => {
     try {
       await service.open(body, mira);
     } catch (error) {
-      if (error instanceof IntentRefusal) return error;
+      if (error instanceof ChangeRejectedError) return error;
       throw error;
     }
     return assert.fail('it was opened');
   };
-  return { clock, written, sockets, state, service, refusal };
+  return { clock, written, sockets, state, service, refusal: rejection };
 }
 
 const mira: ConsoleActor = { actor: 'mira', keyId: 'k1' };
 
 describe('opening consoles', () => {
   it('explains that an older Proxmox version does not accept API tokens', async () => {
-    const { state, refusal, written } = harness();
-    state.refusal = new HttpFailure(
+    const { state, refusal: rejection, written } = harness();
+    state.rejection = new HttpFailure(
       'httpError',
       'n1:8006',
       "value 'ops@pve!console' does not look like a valid user name",
       { httpStatus: 500 },
     );
-    const { reason, detail } = await refusal({ node: 'n1' });
+    const { reason, detail } = await rejection({ node: 'n1' });
     assert.equal(reason, 'token_not_allowed');
     assert.ok(detail.includes(consoleProxyMessages.nodeShellVersion()), detail);
     assert.ok(detail.endsWith(consoleProxyMessages.upgradeNode({ endpoint: 'n1:8006' })), detail);
@@ -150,17 +150,17 @@ describe('opening consoles', () => {
   });
 
   it("names the privilege that the cluster's token lacks", async () => {
-    const { state, refusal } = harness();
+    const { state, refusal: rejection } = harness();
     const lacking = 'Permission check failed (/vms/201, VM.Console)';
-    state.refusal = new HttpFailure('forbidden', 'n1:8006', lacking, { httpStatus: 403 });
-    const { reason, detail } = await refusal({ vmid: 201 });
+    state.rejection = new HttpFailure('forbidden', 'n1:8006', lacking, { httpStatus: 403 });
+    const { reason, detail } = await rejection({ vmid: 201 });
     assert.equal(reason, 'proxmox_permission_missing');
     assert.match(detail, messagePattern(consoleProxyMessages.proxmoxFailed, { reason: lacking }));
     assert.ok(detail.endsWith(consoleProxyMessages.grantPrivileges()), detail);
   });
 
   it('distinguishes a migrated guest from an unresponsive node', async () => {
-    const { state, refusal } = harness();
+    const { state, refusal: rejection } = harness();
     const path = '/nodes/n1/lxc/201/status/current';
     state.answers[path] = new HttpFailure(
       'httpError',
@@ -168,24 +168,24 @@ describe('opening consoles', () => {
       "Configuration file 'nodes/n1/lxc/201.conf' does not exist",
       { httpStatus: 500 },
     );
-    assert.equal((await refusal({ vmid: 201 })).reason, 'guest_moved');
+    assert.equal((await rejection({ vmid: 201 })).reason, 'guest_moved');
     state.answers[path] = new HttpFailure('nodeUnreachable', 'n1:8006', 'No route to host', {
       httpStatus: 595,
     });
-    const { reason, detail } = await refusal({ vmid: 201 });
+    const { reason, detail } = await rejection({ vmid: 201 });
     assert.equal(reason, 'node_unreachable');
     const guest = consoleProxyMessages.guestInCluster({ guest: 'CT 201 (dns)', cluster: 'lab' });
     assert.equal(
       detail,
       consoleProxyMessages.nodeUnreachable({ guest, node: 'n1', reason: 'No route to host' }),
     );
-    assert.equal((await refusal({ node: 'n2' })).reason, 'node_offline');
+    assert.equal((await rejection({ node: 'n2' })).reason, 'node_offline');
     state.answers['/cluster/resources?type=vm'] = new HttpFailure(
       'timeout',
       'n1:8006',
       'no answer within 5 s',
     );
-    assert.equal((await refusal({ vmid: 201 })).reason, 'cluster_unreachable');
+    assert.equal((await rejection({ vmid: 201 })).reason, 'cluster_unreachable');
   });
 
   it('closes a console whose client never connects', async () => {

@@ -95,8 +95,8 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
           : null,
       );
       const { outcome } = await update(netbox, fleetOf({ guests }));
-      const [refused] = outcome?.failed ?? [];
-      assert.deepEqual([refused?.change.key, refused?.why], ['vm:prod/103', why]);
+      const [rejected] = outcome?.failed ?? [];
+      assert.deepEqual([rejected?.change.key, rejected?.why], ['vm:prod/103', why]);
       assert.deepEqual(
         (await netbox.all(vms)).map(({ name }) => name),
         ['guest-101', 'guest-102', 'guest-104'],

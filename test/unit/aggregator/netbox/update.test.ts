@@ -18,7 +18,7 @@ const choiceOf = (value: unknown): unknown => (value as { value?: string } | nul
 const slugsOf = (row: Record<string, unknown>): string[] =>
   (row.tags as { slug: string }[]).map(({ slug }) => slug).sort();
 
-const refusalsOf = (outcome: WriteOutcome | null): string[] =>
+const failuresOf = (outcome: WriteOutcome | null): string[] =>
   (outcome?.failed ?? []).map(({ change, why }) => `${change.label}: ${why}`);
 
 for (const [place, start] of places())
@@ -41,7 +41,7 @@ for (const [place, start] of places())
         },
       });
       const first = await update(netbox, fleet);
-      assert.deepEqual(refusalsOf(first.outcome), []);
+      assert.deepEqual(failuresOf(first.outcome), []);
 
       const web = await netbox.named(vms, 'web');
       const device = await netbox.named(devices, 'pve1');
@@ -190,7 +190,7 @@ for (const [place, start] of places())
         netbox,
         fleetOf({ guests: { 101: { name: 'shop', tags: ['kept', 'new'] } } }),
       );
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       assert.deepEqual(slugsOf(await netbox.named(vms, 'shop')), ['kept', 'new', 'proxbox']);
       assert.equal((await netbox.all(vms)).length, 1);
     });
@@ -209,7 +209,7 @@ for (const [place, start] of places())
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['Web', 'db']);
 
       const adopted = await update(netbox, fleet, { adopt: ['vm:prod/101'] });
-      assert.deepEqual(refusalsOf(adopted.outcome), []);
+      assert.deepEqual(failuresOf(adopted.outcome), []);
       const web = await netbox.named(vms, 'Web');
       assert.equal(web.id, byHand);
       assert.equal(web.description, 'by hand');
@@ -233,7 +233,7 @@ for (const [place, start] of places())
       await netbox.change(vms, machine, { primary_ip4: ip });
       const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
       const { plan, outcome } = await update(netbox, fleet, { adopt: ['vm:prod/101'] });
-      assert.deepEqual([plan.problems, refusalsOf(outcome)], [[], []]);
+      assert.deepEqual([plan.problems, failuresOf(outcome)], [[], []]);
       assert.deepEqual(
         (await netbox.all(cards)).map((row) => [
           row.name,
@@ -263,7 +263,7 @@ for (const [place, start] of places())
       const long = 'a-very-long-name-that-somebody-made-up-in-a-good-mood-'.padEnd(80, 'x');
       const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'WEB' }, 103: { name: long } } });
       const { plan, outcome } = await update(netbox, fleet);
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), [
         'WEB (2)',
         long.slice(0, 64),
@@ -280,11 +280,11 @@ for (const [place, start] of places())
     it('reports the object that NetBox rejected, and writes the rest', async () => {
       const fleet = fleetOf({ guests: { 101: { maxMemoryBytes: 2 ** 60 }, 102: {}, 103: {} } });
       const { outcome } = await update(netbox, fleet);
-      const refused = outcome?.failed.map(({ change, why }) => [change.key, why]) ?? [];
-      assert.match(String(refused.find(([key]) => key === 'vm:prod/101')?.[1]), /^memory: /);
+      const rejected = outcome?.failed.map(({ change, why }) => [change.key, why]) ?? [];
+      assert.match(String(rejected.find(([key]) => key === 'vm:prod/101')?.[1]), /^memory: /);
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['guest-102', 'guest-103']);
       const mended = await update(netbox, fleetOf({ guests: { 101: {}, 102: {}, 103: {} } }));
-      assert.deepEqual(refusalsOf(mended.outcome), []);
+      assert.deepEqual(failuresOf(mended.outcome), []);
       assert.equal((await netbox.all(vms)).length, 3);
     });
 
@@ -297,7 +297,7 @@ for (const [place, start] of places())
         });
       await update(netbox, withAddress('10.1.0.5/16'));
       const { outcome } = await update(netbox, withAddress('10.1.0.9/16'));
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       const known = await netbox.all(addresses);
       const primary = idOf((await netbox.named(vms, 'guest-101')).primary_ip4);
       assert.equal(known.find(({ id }) => id === primary)?.address, '10.1.0.9/16');
@@ -320,7 +320,7 @@ for (const [place, start] of places())
         guests: { 101: withAddress(101, '10.1.0.7/16'), 102: withAddress(102, '10.1.0.5/16') },
       });
       const { outcome } = await update(netbox, moved);
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       await update(netbox, moved);
       const byId = new Map((await netbox.all(addresses)).map((row) => [row.id, row.address]));
       assert.equal(byId.get(idOf((await netbox.named(vms, 'guest-101')).primary_ip4)), '10.1.0.7/16');
@@ -354,7 +354,7 @@ for (const [place, start] of places())
         },
       });
       const { plan, outcome } = await update(netbox, less);
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       assert.deepEqual(
         plan.changes.filter(({ action }) => action === 'remove').map(({ label }) => label),
         ['guest-101 scsi1', 'guest-101 net1'],
@@ -385,7 +385,7 @@ for (const [place, start] of places())
         netbox,
         fleetOf({ cluster: { name: 'production' }, guests: { 101: {} } }),
       );
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       const [cluster, ...others] = await netbox.all(clusters);
       assert.deepEqual(others, []);
       assert.equal(cluster?.name, 'production');
@@ -399,7 +399,7 @@ for (const [place, start] of places())
       const scope = { scope_type: 'dcim.site', scope_id: berlin };
       const byHand = await netbox.put(clusters, { name: 'prod', type, ...scope });
       const first = await update(netbox, fleetOf({ guests: { 101: {} } }), { adopt: ['cluster:prod'] });
-      assert.deepEqual(refusalsOf(first.outcome), []);
+      assert.deepEqual(failuresOf(first.outcome), []);
       const site = await netbox.put('/dcim/sites/', { name: 'Hamburg', slug: 'hamburg' });
       const device = await netbox.named(devices, 'pve1');
       assert.equal(idOf(device.site), berlin);
@@ -408,7 +408,7 @@ for (const [place, start] of places())
       await netbox.change(clusters, byHand, { scope_id: site });
       const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
       const grown = fleetOf({ nodes, guests: { 101: {}, 102: { node: 'pve2' } } });
-      assert.deepEqual(refusalsOf((await update(netbox, grown)).outcome), []);
+      assert.deepEqual(failuresOf((await update(netbox, grown)).outcome), []);
       assert.equal(idOf((await netbox.named(devices, 'pve2')).site), site);
       assert.equal(
         idOf((await netbox.named(vms, 'guest-102')).device),
@@ -423,7 +423,7 @@ for (const [place, start] of places())
       const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }, { name: 'pve3', ip: '10.0.0.13' }];
       const fleet = fleetOf({ nodes, guests: { 101: {}, 102: { node: 'pve2' } } });
       const adopted = await update(netbox, fleet, { adopt: ['all'] });
-      assert.deepEqual(refusalsOf(adopted.outcome), []);
+      assert.deepEqual(failuresOf(adopted.outcome), []);
       assert.deepEqual(
         (await netbox.all(devices)).map(({ name, site }) => [name, idOf(site)]),
         [
@@ -441,7 +441,7 @@ for (const [place, start] of places())
       for (const { id } of await netbox.all(customFields)) await netbox.remove(customFields, Number(id));
       const stopped = fleetOf({ guests: { 101: { status: 'stopped' }, 102: {} } });
       const { outcome } = await update(netbox, stopped, { changed: ['vm:prod/101'] });
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       const renamed = fleetOf({ guests: { 101: { status: 'stopped' }, 102: { name: 'web' } } });
       await update(netbox, renamed, { changed: ['vm:prod/102'] });
       const machines = await netbox.all(vms);
@@ -464,7 +464,7 @@ for (const [place, start] of places())
         default: 'silver',
       });
       const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       const made = [...(await netbox.all(vms)), ...(await netbox.all(disks))];
       assert.deepEqual(
         made.map((row) => (row.custom_fields as Record<string, unknown>).tier),
@@ -477,7 +477,7 @@ for (const [place, start] of places())
       await netbox.put(customFields, { ...field, name: 'tier', default: 'silver' });
       await netbox.put(customFields, { ...field, name: 'cost_centre' });
       const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
-      assert.equal(refusalsOf(outcome)[0], "guest-101: Missing required custom field 'cost_centre'.");
+      assert.equal(failuresOf(outcome)[0], "guest-101: Missing required custom field 'cost_centre'.");
       assert.notDeepEqual(await netbox.all(devices), []);
     });
 
@@ -491,7 +491,7 @@ for (const [place, start] of places())
         plan.problems.map(({ text }) => text),
         [netboxFindingMessages.customFieldNotAssigned({ name: 'proxmox_vm_id', types: 'virtual machines' })],
       );
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       assert.equal(choiceOf((await netbox.named(vms, 'guest-101')).status), 'offline');
       assert.notEqual(idOf((await netbox.named(vms, 'guest-102')).primary_ip4), null);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
@@ -508,7 +508,7 @@ for (const [place, start] of places())
         },
       });
       const { plan, outcome } = await update(netbox, changed, { changed: ['vm:prod/101'] });
-      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(failuresOf(outcome), []);
       assert.deepEqual(
         plan.changes.map(({ action, label }) => `${action} ${label}`),
         ['update shop', 'update 10.1.0.102/16 on shop', 'remove shop scsi0'],
@@ -529,7 +529,7 @@ for (const [place, start] of places())
         guests: { 102: { name: 'web', parts: { ...first.parts, nics: nicWith(102, '10.1.0.102/16') } } },
       });
       const { plan, outcome } = await update(netbox, anew);
-      assert.deepEqual([plan.problems, refusalsOf(outcome)], [[], []]);
+      assert.deepEqual([plan.problems, failuresOf(outcome)], [[], []]);
       const machine = await netbox.named(vms, 'web (2)');
       const primary = (await netbox.all(addresses)).find(({ id }) => id === idOf(machine.primary_ip4));
       assert.equal(primary?.address, '10.1.0.102/16');

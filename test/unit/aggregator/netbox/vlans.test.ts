@@ -186,19 +186,19 @@ describe('an ambiguous or unavailable VLAN', () => {
     assert.deepEqual([await problems(), await vlansOf(netbox)], [[], [['access', 'shop']]]);
   });
 
-  const refused = 'You do not have permission to perform this action.';
+  const rejected = 'You do not have permission to perform this action.';
   for (const [method, sentence] of [
     [
       'GET',
-      `${netboxFindingMessages.allOfKind({ kind: 'VLAN' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: refused }) })}`,
+      `${netboxFindingMessages.allOfKind({ kind: 'VLAN' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: rejected }) })}`,
     ],
-    ['POST', `VLAN 20: ${refused}`],
+    ['POST', `VLAN 20: ${rejected}`],
   ])
     it(`does not block its interface if ${method} is forbidden, and is assigned later`, async () => {
       const standIn = netbox.standIn ?? assert.fail();
       standIn.interfere = (request) =>
         request.method === method && request.path === vlans
-          ? { status: 403, body: JSON.stringify({ detail: refused }) }
+          ? { status: 403, body: JSON.stringify({ detail: rejected }) }
           : null;
       assert.deepEqual(await problems(), [sentence]);
       assert.notEqual((await netbox.named(cards, 'net0')).primary_mac_address, null);

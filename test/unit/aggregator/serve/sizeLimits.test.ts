@@ -12,7 +12,7 @@ const list = (length: number, item: unknown = {}): unknown[] => Array(length).fi
 const record = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`k${at}`, 0]));
 
 /** Returns the path at which a body is rejected for its size, or `null` if it is accepted. */
-function refusedAt(schema: z.ZodType, body: unknown): readonly (string | number)[] | null {
+function rejectedAt(schema: z.ZodType, body: unknown): readonly (string | number)[] | null {
   try {
     readJson(JSON.stringify(body), sizeLimitsOf(schema));
     return null;
@@ -29,10 +29,10 @@ describe('size limits of a request', () => {
       long: z.array(z.number()).max(5_000).default([]),
       rows: z.array(z.record(z.string(), inner.nullable())).max(2).optional(),
     });
-    assert.equal(refusedAt(schema, { long: list(5_000, 1), rows: list(2, { a: list(3, 'x,y') }) }), null);
-    assert.deepEqual(refusedAt(schema, { long: list(5_001, 1) }), ['long']);
-    assert.deepEqual(refusedAt(schema, { rows: list(3) }), ['rows']);
-    assert.deepEqual(refusedAt(schema, { rows: [{}, { a: list(4) }] }), ['rows', 1, 'a']);
+    assert.equal(rejectedAt(schema, { long: list(5_000, 1), rows: list(2, { a: list(3, 'x,y') }) }), null);
+    assert.deepEqual(rejectedAt(schema, { long: list(5_001, 1) }), ['long']);
+    assert.deepEqual(rejectedAt(schema, { rows: list(3) }), ['rows']);
+    assert.deepEqual(rejectedAt(schema, { rows: [{}, { a: list(4) }] }), ['rows', 1, 'a']);
   });
 
   it('apply before the body is parsed', () => {
@@ -41,7 +41,7 @@ describe('size limits of a request', () => {
   });
 
   it('cover lists and objects that the schema leaves open', () => {
-    const withOptions = (options: object) => refusedAt(operateRequestSchema, { steps: [{ options }] });
+    const withOptions = (options: object) => rejectedAt(operateRequestSchema, { steps: [{ options }] });
     assert.equal(withOptions({ resources: list(1_000, 'vm:100') }), null);
     assert.deepEqual(withOptions({ resources: list(1_001) }), ['steps', 0, 'options', 'resources']);
     assert.deepEqual(withOptions(record(60_000)), ['steps', 0, 'options']);
@@ -49,15 +49,15 @@ describe('size limits of a request', () => {
   });
 
   it('cover many small lists, but not the largest plan', () => {
-    assert.deepEqual(refusedAt(planRequestSchema, { x: list(1_000, list(101)) }), []);
-    assert.deepEqual(refusedAt(planRequestSchema, { x: list(1_000, list(301, 0)) }), []);
+    assert.deepEqual(rejectedAt(planRequestSchema, { x: list(1_000, list(101)) }), []);
+    assert.deepEqual(rejectedAt(planRequestSchema, { x: list(1_000, list(301, 0)) }), []);
     const devices = list(32, { key: 'scsi1', storage: 'local', size_gib: 1 });
     const diff = {
       op: 'create',
       kind: 'qemu',
       payload: { vmid: 100, node: 'a', disks: devices, nics: devices },
     };
-    assert.equal(refusedAt(planRequestSchema, { diffs: list(maxDiffs, diff) }), null);
+    assert.equal(rejectedAt(planRequestSchema, { diffs: list(maxDiffs, diff) }), null);
   });
 
   it('stop at a flood of unknown fields, but only where the schema is strict', () => {
@@ -109,7 +109,7 @@ describe('an error response', () => {
   });
 
   it('keeps the start and the end of a long text', () => {
-    const { detail } = ReplyError.refusal(422, 'options_invalid', `Start ${'x'.repeat(700_000)} end`).body;
+    const { detail } = ReplyError.rejection(422, 'options_invalid', `Start ${'x'.repeat(700_000)} end`).body;
     assert.match(String(detail), /^Start x{1,1000}…x{1,1000} end$/);
   });
 });

@@ -6,7 +6,7 @@ import { operationLabelMessages } from '../../../../src/domain/text/operationLab
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
-import { guestRefusal } from '../../../../src/ui/operations/operateGate.ts';
+import { inapplicableReason } from '../../../../src/ui/operations/operateGate.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarms } from './support.ts';
@@ -30,7 +30,7 @@ describe('actions of a guest alarm', () => {
       assert.deepEqual(offered, [mends]);
       const verb = guestVerbNames.find((one) => one === mends);
       assert.ok(verb);
-      assert.equal(guestRefusal(verb, guest), null);
+      assert.equal(inapplicableReason(verb, guest), null);
       bench.close();
     });
 });

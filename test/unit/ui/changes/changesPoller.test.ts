@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
-import { RefusedByServer } from '../../../../src/client/contractCalls.ts';
+import { ServerRejectionError } from '../../../../src/client/contractCalls.ts';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
@@ -99,7 +99,7 @@ describe('ChangesPoller', () => {
   });
 
   it('distinguishes a read-only server from a failing one', async () => {
-    server.me = () => Promise.reject(new RefusedByServer(404, null, 'Not Found'));
+    server.me = () => Promise.reject(new ServerRejectionError(404, null, 'Not Found'));
     await poller.refresh();
     assert.deepEqual([poller.snapshot('api')?.isOffered, poller.snapshot('api')?.failure], [false, null]);
     server.me = () => Promise.resolve(meWith({ intent_available: false }));
@@ -130,7 +130,7 @@ describe('ChangesPoller', () => {
       });
     const poll = poller.refresh();
     const changed = poller.identityChanged('api');
-    server.me = () => Promise.reject(new RefusedByServer(401, null, 'This key is revoked.'));
+    server.me = () => Promise.reject(new ServerRejectionError(401, null, 'This key is revoked.'));
     answer(meWith({ actor: 'mira' }));
     await Promise.all([poll, changed]);
     const snapshot = poller.snapshot('api');

@@ -3,7 +3,7 @@ import { voteFigures } from '../../../../src/domain/states/quorumStates.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { applyConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { IntentRefused } from '../../../../src/ui/changes/intentPort.ts';
+import { IntentRejectedError } from '../../../../src/ui/changes/intentPort.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { applyBlockerMessages } from '../../../../src/ui/plans/applyBlockerMessages.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
@@ -18,7 +18,7 @@ type Opened = ReturnType<typeof openSession>;
 
 describe('IntentSession', () => {
   let opened: Opened;
-  const blockerCodes = () => opened.session.refusals().map(({ code }) => code);
+  const blockerCodes = () => opened.session.blockers().map(({ code }) => code);
   const page = () => opened.session.view();
 
   beforeEach(() => {
@@ -179,7 +179,7 @@ describe('IntentSession', () => {
     await opened.clock.advance(250);
     assert.deepEqual(blockerCodes(), ['clusterChanged']);
     assert.match(
-      opened.session.refusals()[0]?.sentence ?? '',
+      opened.session.blockers()[0]?.sentence ?? '',
       messagePattern(applyBlockerMessages.guestChanged, {
         vmid: 101,
         field: 'node',
@@ -203,7 +203,7 @@ describe('IntentSession', () => {
     await opened.clock.advance(250);
     assert.deepEqual(blockerCodes(), ['noQuorum']);
     assert.match(
-      opened.session.refusals()[0]?.sentence ?? '',
+      opened.session.blockers()[0]?.sentence ?? '',
       messagePattern(applyBlockerMessages.noQuorumWithVotesText, { votes: voteFigures(cluster.quorum) }),
     );
     opened.connection.change({ clusters: [buildCluster()] }, [], opened.clock.now());
@@ -237,7 +237,7 @@ describe('IntentSession', () => {
       opened.port.planReply = buildPlan({ verdicts: [verdict] });
       await opened.session.makePlan();
       assert.deepEqual(blockerCodes(), ['noChanges']);
-      assert.equal(opened.session.refusals()[0]?.sentence, sentence);
+      assert.equal(opened.session.blockers()[0]?.sentence, sentence);
     }
     assert.equal(
       page().groups[0]?.rows[0]?.summary,
@@ -384,7 +384,7 @@ describe('IntentSession', () => {
 
   it('keeps the plan when the server rejects it', async () => {
     await opened.session.makePlan();
-    opened.port.applyReply = new IntentRefused(
+    opened.port.applyReply = new IntentRejectedError(
       'prod has changed since plan 3f9c2a was made.',
       'plan_state_moved',
     );

@@ -12,7 +12,7 @@ import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages
 import { everyCluster } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
-import { isRefusal } from '../../../../src/domain/states/freshnessStates.ts';
+import { isRejection } from '../../../../src/domain/states/freshnessStates.ts';
 import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
@@ -461,7 +461,7 @@ describe('banners of the HA status page', () => {
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
       only(bench).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
       const view = new ShownHaStatus(bench.model, prod).whole(builtAtMs);
-      const shown = banner(view, isRefusal(code) ? 'connection' : 'unreachable');
+      const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
       for (const pattern of patterns) assert.match(words(shown), pattern);
       assert.deepEqual(
         shown.buttons.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
@@ -474,7 +474,7 @@ describe('banners of the HA status page', () => {
     it(`shows the cluster error ${code}`, () => {
       const error = buildError({ code: code as FleetErrorCode });
       const model = page(buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }));
-      const shown = banner(model, isRefusal(code as FleetErrorCode) ? 'connection' : 'unreachable');
+      const shown = banner(model, isRejection(code as FleetErrorCode) ? 'connection' : 'unreachable');
       assert.match(
         shown.what,
         messagePattern(alarmMessages.withCluster, {

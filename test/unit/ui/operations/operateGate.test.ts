@@ -6,7 +6,7 @@ import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessage
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
-import { guestRefusal, operateRefusal } from '../../../../src/ui/operations/operateGate.ts';
+import { inapplicableReason, checkWriteAccess } from '../../../../src/ui/operations/operateGate.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -27,33 +27,33 @@ describe('the checks before an operation', () => {
   });
 
   it('reject missing write access and name the remedy', () => {
-    assert.equal(operateRefusal(snapshot({}), 'lab'), null);
-    assert.deepEqual(operateRefusal(snapshot({}), 'prod'), {
+    assert.equal(checkWriteAccess(snapshot({}), 'lab'), null);
+    assert.deepEqual(checkWriteAccess(snapshot({}), 'prod'), {
       reason: 'writesOff',
       sentence: availabilityMessages.clusterReadOnly({ cluster: 'prod' }),
       remedy: 'turnOnWrites',
     });
     assert.match(
-      operateRefusal(snapshot({ permissions: ['view'] }), 'lab')?.sentence ?? '',
+      checkWriteAccess(snapshot({ permissions: ['view'] }), 'lab')?.sentence ?? '',
       messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
     );
     assert.match(
-      operateRefusal({ ...snapshot({}), isOffered: false }, 'lab')?.sentence ?? '',
+      checkWriteAccess({ ...snapshot({}), isOffered: false }, 'lab')?.sentence ?? '',
       messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
     );
     assert.equal(
-      operateRefusal({ ...snapshot({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
+      checkWriteAccess({ ...snapshot({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
       availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
     );
-    assert.equal(operateRefusal(undefined, 'lab'), null, 'the server decides');
+    assert.equal(checkWriteAccess(undefined, 'lab'), null, 'the server decides');
   });
 
   it("reject an operation only if the guest's known state rules it out", () => {
-    assert.equal(guestRefusal('start', guest), availabilityMessages.guestStatus({ status: 'running' }));
-    assert.equal(guestRefusal('start', { ...guest, status: null }), null);
-    assert.equal(guestRefusal('start', { ...guest, status: 'unknown' }), null);
-    assert.equal(guestRefusal('reset', { ...guest, kind: 'lxc' }), availabilityMessages.isContainer());
-    assert.equal(guestRefusal('stop', { ...guest, template: true }), availabilityMessages.isTemplate());
+    assert.equal(inapplicableReason('start', guest), availabilityMessages.guestStatus({ status: 'running' }));
+    assert.equal(inapplicableReason('start', { ...guest, status: null }), null);
+    assert.equal(inapplicableReason('start', { ...guest, status: 'unknown' }), null);
+    assert.equal(inapplicableReason('reset', { ...guest, kind: 'lxc' }), availabilityMessages.isContainer());
+    assert.equal(inapplicableReason('stop', { ...guest, template: true }), availabilityMessages.isTemplate());
   });
 
   it('ask for confirmation only if there is downtime, and for the name of a protected cluster', () => {

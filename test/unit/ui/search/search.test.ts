@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
-import { refusal } from '../../../../src/ui/operations/operateGate.ts';
+import { rejection } from '../../../../src/ui/operations/operateGate.ts';
 import { parseQuery, searchFleet } from '../../../../src/ui/search/search.ts';
 import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
@@ -179,7 +179,7 @@ describe('search', () => {
   it('lists disabled hits last, with the reason', () => {
     const all = ids('is:guest');
     const [first] = all;
-    const whyOff = (id: string) => (id === first ? refusal('unfit', 'It is running.') : null);
+    const whyOff = (id: string) => (id === first ? rejection('unfit', 'It is running.') : null);
     const { hits } = searchFleet(model, 'is:guest', builtAtMs, new Map(), whyOff);
     assert.deepEqual(
       hits.map(({ id }) => id),

@@ -14,7 +14,7 @@ import { notRemoved } from './notRemoved.ts';
 /** The guarded action that deletes a guest. */
 
 /** Proxmox errors of a destroy task that failed before it removed anything. */
-const refusedBefore =
+const earlyFailurePattern =
   /\bis locked \(|^can't lock file|\bis running\b|protection mode enabled|\bin use by linked clone/;
 
 /** Destroys a guest with its disks and everything that refers to it. */
@@ -104,7 +104,7 @@ export const destroyGuest: GuardedAction = {
           };
     if (replacement(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (evidence.kind === 'task_lost') return unknown();
-    if (evidence.kind === 'task_failed' && !refusedBefore.test(why)) {
+    if (evidence.kind === 'task_failed' && !earlyFailurePattern.test(why)) {
       const disks = await leftVolumes(api, live);
       if (disks === null) return unknown(approvedActionMessages.disksUnknown());
       const { gone, left } = disks;

@@ -12,7 +12,7 @@ import { hasGeneration, replacement } from '../replacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionEnd, type GuardedAction, unknownEnd } from './guardedAction.ts';
 import { newestOnly } from './newestOnly.ts';
-import { leftAfterStart, notRunning, refusedStart } from './startAfterRollback.ts';
+import { leftAfterStart, notRunning, startFailurePattern } from './startAfterRollback.ts';
 
 /** The guarded action that rolls a guest back to a snapshot. */
 
@@ -180,7 +180,7 @@ export const rollBackGuest: GuardedAction = {
             }),
           };
     // Proxmox assigns a new VM generation ID at the end of a rollback, and only then starts the VM.
-    if (replacement(record, live) !== null || (evidence.kind === 'task_failed' && refusedStart.test(why)))
+    if (replacement(record, live) !== null || (evidence.kind === 'task_failed' && startFailurePattern.test(why)))
       return {
         outcome: deriveOutcome('all', 'warnings'),
         message: [

@@ -16,7 +16,7 @@ const startTimeoutS = 180;
 const startTasks = ['qmstart', 'vzstart', 'hastart'];
 
 /** Errors of a rollback that completed but could not start the guest. */
-export const refusedStart = /^(?:(?:CT|VM) \d+ already running|cluster not ready - no quorum)/;
+export const startFailurePattern = /^(?:(?:CT|VM) \d+ already running|cluster not ready - no quorum)/;
 
 /**
  * Returns warnings for a guest that was running before its rollback: none once it runs again, and `null` while that

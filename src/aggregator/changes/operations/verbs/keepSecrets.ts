@@ -1,4 +1,4 @@
-import { redactedTextRefusal, restoreRedacted } from '../../../../base/freeText.ts';
+import { redactedTextRejection, restoreRedacted } from '../../../../base/freeText.ts';
 import type { Subject } from '../subject.ts';
 import type { Verb } from '../verb.ts';
 
@@ -26,7 +26,7 @@ export function keepingSecrets<
       verb.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
     blocker: async (subject, options, ...rest) =>
       (await verb.blocker(subject, options, ...rest)) ??
-      (commentOf(subject, options) === null ? redactedTextRefusal : null),
+      (commentOf(subject, options) === null ? redactedTextRejection : null),
     call: (subject, options, ...rest) => verb.call(subject, restored(subject, options), ...rest),
   };
 }
