@@ -14,7 +14,7 @@ import { SlowPoller } from './slowPoller.ts';
 import { UnaskedStops } from './unaskedStops.ts';
 
 /** How often the credential's privileges are read. */
-const rightsEveryMs = 3 * 60_000;
+const privilegesIntervalMs = 3 * 60_000;
 
 /**
  * Certificates last two years and are read rarely. One that is about to expire is read often, so that its alarm
@@ -24,7 +24,7 @@ const certificatesEveryMs = 30 * 60_000;
 const endingEveryMs = 60_000;
 const soonMs = 14 * 24 * 3_600_000;
 
-interface Rights {
+interface Privileges {
   readonly missingRights: NonNullable<KnownTraits['missingRights']>;
   readonly missingPrivileges: readonly string[];
 }
@@ -42,7 +42,7 @@ export interface ClusterTraitsOptions extends BackupResultsOptions {
 export class ClusterTraits {
   readonly stops = new UnaskedStops();
   readonly #backups: BackupResults;
-  readonly #rights: SlowPoller<Rights>;
+  readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownTraits['certificates']>>;
 
   readonly #localNode: ClusterTraitsOptions['localNode'];
@@ -50,9 +50,9 @@ export class ClusterTraits {
   constructor({ get, clock, localNode, guests }: ClusterTraitsOptions) {
     this.#backups = new BackupResults({ get, guests });
     this.#localNode = localNode;
-    this.#rights = new SlowPoller<Rights>({
+    this.#privileges = new SlowPoller<Privileges>({
       clock,
-      everyMs: () => rightsEveryMs,
+      everyMs: () => privilegesIntervalMs,
       read: async () => {
         const permissions = parsePermissions(await get('/access/permissions'));
         return permissions === null
@@ -90,8 +90,8 @@ export class ClusterTraits {
 
   get known(): Omit<KnownTraits, 'missedStarts'> {
     return {
-      missingRights: this.#rights.value?.missingRights ?? null,
-      missingPrivileges: this.#rights.value?.missingPrivileges ?? [],
+      missingRights: this.#privileges.value?.missingRights ?? null,
+      missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
       certificates: this.#certificates.value,
       failedBackups: this.#backups.failed,
       unaskedStops: this.stops.list,
@@ -103,7 +103,7 @@ export class ClusterTraits {
    * tasks, because failed backups and deliberate stops would be missing.
    */
   noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
-    if (this.#rights.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
+    if (this.#privileges.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
     void this.#backups.take(tasks);
     this.stops.evaluate(tasks, nowMs);
   }
@@ -111,13 +111,13 @@ export class ClusterTraits {
   /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */
   readDue(): Promise<void> {
     if (this.#localNode() !== null) void this.#certificates.readIfDue();
-    return this.#rights.readIfDue();
+    return this.#privileges.readIfDue();
   }
 
   /** Reads privileges and certificates now, because the user may have just changed them. */
   async readNow(): Promise<void> {
     await Promise.all([
-      this.#rights.readNow(),
+      this.#privileges.readNow(),
       this.#localNode() === null ? null : this.#certificates.readNow(),
     ]);
   }

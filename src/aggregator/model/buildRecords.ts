@@ -4,7 +4,7 @@ import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { buildCluster } from './clusterRecord.ts';
 import { buildGuests, buildResources } from './guestRecords.ts';
-import { rightsOnObjects } from './hiddenObjects.ts';
+import { inferMissingPrivileges } from './hiddenObjects.ts';
 import { buildNodes } from './nodeRecords.ts';
 import { buildGroups, buildRules } from './placementRecords.ts';
 import { buildStorages } from './storageRecords.ts';
@@ -29,15 +29,15 @@ export function buildRecords(
     guests,
   };
   const { state, droppedRows } = parts.sections.resources;
-  if (state === 'read' && droppedRows === 0) cluster.missingRights = rightsOf(records, previous);
+  if (state === 'read' && droppedRows === 0) cluster.missingRights = missingPrivilegesOf(records, previous);
   return records;
 }
 
 /** Combines the missing privileges that Proxmox reports with those inferred from the lists. */
-function rightsOf(records: FleetRecords, previous: FleetRecords): MissingRight[] | null {
+function missingPrivilegesOf(records: FleetRecords, previous: FleetRecords): MissingRight[] | null {
   const reported = records.clusters[0]?.missingRights ?? null;
   if (reported === null) return rightShownMissing(records.resources, records.guests);
-  const shown = rightsOnObjects(records, previous);
+  const shown = inferMissingPrivileges(records, previous);
   return [...reported, ...shown.filter(({ part }) => !reported.some((right) => right.part === part))];
 }
 

@@ -19,7 +19,7 @@ function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
  * @param previous the previous records. A guest must be hidden in both, because it may have been deleted between two
  * requests.
  */
-export function rightsOnObjects(now: FleetRecords, previous: FleetRecords): MissingRight[] {
+export function inferMissingPrivileges(now: FleetRecords, previous: FleetRecords): MissingRight[] {
   const hidden = hiddenIn(now);
   const before = hidden.length === 0 ? [] : hiddenIn(previous);
   const vmid = hidden.find((each) => before.includes(each));

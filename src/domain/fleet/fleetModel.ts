@@ -28,7 +28,7 @@ import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxNote } from '../model/netboxNote.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
-import type { Rights } from '../model/rights.ts';
+import type { WritePermissions } from '../model/rights.ts';
 import { Touched } from '../model/touchedRecords.ts';
 import { memoriesOf } from '../model/unreadParts.ts';
 import { type ShutdownMode, withoutQuorum } from '../states/nodeStates.ts';
@@ -230,13 +230,13 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   }
 
   /** Returns the user's permissions on a connection's server; `undefined` until they are reported. */
-  rights(connectionId: string): Rights | undefined {
-    return this.#notes.rights(connectionId);
+  permissions(connectionId: string): WritePermissions | undefined {
+    return this.#notes.permissions(connectionId);
   }
 
   /** Stores the user's permissions. All rows of the connection are redrawn, because their menus depend on them. */
-  setRights(connectionId: string, rights: Rights): void {
-    if (this.connection(connectionId) === undefined || !this.#notes.noteRights(connectionId, rights)) return;
+  setPermissions(connectionId: string, permissions: WritePermissions): void {
+    if (this.connection(connectionId) === undefined || !this.#notes.setPermissions(connectionId, permissions)) return;
     const change = newChange();
     for (const id of this.clusterIdsOf(connectionId)) change.contexts.add(id);
     this.#events.publish(change);

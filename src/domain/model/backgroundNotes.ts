@@ -6,7 +6,7 @@ import { type Survival, withUnknownBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
 import type { RecoveryPrediction } from './lossFates.ts';
 import type { NetBoxNote } from './netboxNote.ts';
-import type { Rights } from './rights.ts';
+import type { WritePermissions } from './rights.ts';
 
 /**
  * Stores results that are computed or loaded in the background, by the id of their connection, cluster, node or
@@ -21,7 +21,7 @@ export class BackgroundNotes {
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
   readonly #netbox = new Map<string, NetBoxNote>();
-  readonly #rights = new Map<string, Rights>();
+  readonly #permissions = new Map<string, WritePermissions>();
 
   /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
   survival(clusterId: string, asOf: LastKnownReason): Survival | undefined {
@@ -108,13 +108,13 @@ export class BackgroundNotes {
   }
 
   /** Returns the user's permissions on a connection's server. */
-  rights(connectionId: string): Rights | undefined {
-    return this.#rights.get(connectionId);
+  permissions(connectionId: string): WritePermissions | undefined {
+    return this.#permissions.get(connectionId);
   }
 
   /** Stores the user's permissions, and returns whether they changed. */
-  noteRights(connectionId: string, { connectionName, nameCluster, isOffered, me }: Rights): boolean {
-    const rights = {
+  setPermissions(connectionId: string, { connectionName, nameCluster, isOffered, me }: WritePermissions): boolean {
+    const permissions = {
       connectionName,
       nameCluster,
       isOffered,
@@ -127,8 +127,8 @@ export class BackgroundNotes {
               writable_clusters: me.writable_clusters,
             },
     };
-    if (JSON.stringify(this.#rights.get(connectionId)) === JSON.stringify(rights)) return false;
-    this.#rights.set(connectionId, rights);
+    if (JSON.stringify(this.#permissions.get(connectionId)) === JSON.stringify(permissions)) return false;
+    this.#permissions.set(connectionId, permissions);
     return true;
   }
 
@@ -139,6 +139,6 @@ export class BackgroundNotes {
     this.#drains.delete(id);
     this.#recoveryPredictions.delete(id);
     this.#netbox.delete(id);
-    this.#rights.delete(id);
+    this.#permissions.delete(id);
   }
 }

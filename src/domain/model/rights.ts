@@ -1,7 +1,7 @@
 import type { Me } from '../../contract/intent/identity.ts';
 
 /** The user's write permissions on a connection's server, as last reported. */
-export interface Rights {
+export interface WritePermissions {
   readonly connectionName: string;
   /** Returns the display name for one of the server's cluster keys. */
   readonly nameCluster: (key: string) => string;

@@ -86,7 +86,7 @@ export class WriteViews implements Disposable {
 
   #draw(): void {
     const { snapshots: pictures } = this.poller;
-    for (const snapshot of pictures) this.services.model.setRights(snapshot.connectionId, snapshot);
+    for (const snapshot of pictures) this.services.model.setPermissions(snapshot.connectionId, snapshot);
     this.deletions.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(pictures)) void showNotification(this.services.logger, notification);

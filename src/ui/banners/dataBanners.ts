@@ -149,7 +149,7 @@ const essentialParts: ReadonlySet<MissingRight['part']> = new Set([
 ]);
 
 /** Returns a banner that lists the privileges that a cluster's token lacks. */
-export function rightsBanners(entry: ClusterEntry): Banner[] {
+export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
   const missing = (entry.record.missingRights ?? []).filter(({ part }) => essentialParts.has(part));
   const [first, ...more] = missing;
   if (first === undefined) return [];

@@ -4,7 +4,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { addressBanners } from './addressBanners.ts';
 import { alarmBanner, alarmBanners } from './alarmBanners.ts';
 import { connectionBanners } from './connectionBanners.ts';
-import { duplicateBanners, rightsBanners, sectionBanners, transportBanners } from './dataBanners.ts';
+import { duplicateBanners, missingPrivilegeBanners, sectionBanners, transportBanners } from './dataBanners.ts';
 import { migrationBanners } from './haBanners.ts';
 
 /**
@@ -23,7 +23,7 @@ export function pageBanners(
   const connections = new Map(clusters.map(({ connection }) => [connection.id, connection]));
   return [
     ...alarmBanners(model, clusters, guestId, isFleet).filter(
-      ({ id }) => !clusters.some((entry) => isByRights(entry, id)),
+      ({ id }) => !clusters.some((entry) => isMissingPrivilegeAlarm(entry, id)),
     ),
     ...sortBanners([
       ...[...connections.values()].flatMap((connection) => connectionBanners(connection)),
@@ -33,11 +33,11 @@ export function pageBanners(
 }
 
 /** Whether this is the cluster's "permission denied" alarm, which the more detailed privilege banner replaces. */
-function isByRights(entry: ClusterEntry, alarmId: string): boolean {
+function isMissingPrivilegeAlarm(entry: ClusterEntry, alarmId: string): boolean {
   return (
     alarmId === `connection ${entry.id}` &&
     entry.record.freshness.error?.code === 'forbidden' &&
-    rightsBanners(entry).length > 0
+    missingPrivilegeBanners(entry).length > 0
   );
 }
 
@@ -54,7 +54,7 @@ function clusterBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): 
     ...transportBanners(entry),
     ...addressBanners(model, entry, nowMs),
     ...sectionBanners(entry),
-    ...rightsBanners(entry),
+    ...missingPrivilegeBanners(entry),
     ...duplicateBanners(entry),
   ];
 }

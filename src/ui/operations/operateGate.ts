@@ -7,7 +7,7 @@ import { type HaResourceVerb, haResourceVerbNames } from '../../contract/operate
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
-import type { Rights } from '../../domain/model/rights.ts';
+import type { WritePermissions } from '../../domain/model/rights.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 
@@ -33,26 +33,26 @@ export interface OperationRejection {
 
 /** Checks whether the user may make changes to a cluster. Returns `null` if so, or if only the server can decide. */
 export function checkWriteAccess(
-  rights: Rights | undefined,
+  permissions: WritePermissions | undefined,
   cluster: string,
   permission: Permission = 'operate_guests',
 ): OperationRejection | null {
-  const me = rights?.me ?? null;
-  if (rights?.isOffered === false)
+  const me = permissions?.me ?? null;
+  if (permissions?.isOffered === false)
     return rejection(
       'notPermitted',
-      changeTextMessages.serverIsReadOnly({ connection: rights.connectionName }),
+      changeTextMessages.serverIsReadOnly({ connection: permissions.connectionName }),
     );
-  if (rights === undefined || me === null) return null;
+  if (permissions === undefined || me === null) return null;
   if (!me.permissions.includes(permission))
     return rejection(
       'notPermitted',
-      availabilityMessages.missingPermission({ connection: rights.connectionName, permission }),
+      availabilityMessages.missingPermission({ connection: permissions.connectionName, permission }),
     );
   if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
     return {
       reason: 'writesOff',
-      sentence: availabilityMessages.clusterReadOnly({ cluster: rights.nameCluster(cluster) }),
+      sentence: availabilityMessages.clusterReadOnly({ cluster: permissions.nameCluster(cluster) }),
       remedy: 'turnOnWrites',
     };
   return null;
@@ -128,11 +128,11 @@ export function guestOff(
   verb: GuestRowVerb,
   guest: Guest,
   place: GuestPlace,
-  rights: Rights | undefined,
+  permissions: WritePermissions | undefined,
 ): OperationRejection | null {
   const isHa = isHaVerb(verb);
   return (
-    checkWriteAccess(rights, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
+    checkWriteAccess(permissions, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
     (isHa ? checkHaAvailable(place) : null) ??
     guestHindrance(verb, guest, place)
   );

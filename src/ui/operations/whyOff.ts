@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { isGuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { Rights } from '../../domain/model/rights.ts';
+import type { WritePermissions } from '../../domain/model/rights.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import { missingGuest } from './missingGuest.ts';
@@ -34,16 +34,16 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const entry = model.entryOf(id);
   if (entry === undefined) return () => null;
   const { connection, record } = entry;
-  const rights = model.rights(connection.id);
+  const permissions = model.permissions(connection.id);
   const node = model.node(id);
-  if (node !== undefined) return (command) => nodeOff(command, node, record, rights);
+  if (node !== undefined) return (command) => nodeOff(command, node, record, permissions);
   // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
-  const ha = checkWriteAccess(rights, record.key, 'manage_ha') ?? checkHaAvailable(record);
+  const ha = checkWriteAccess(permissions, record.key, 'manage_ha') ?? checkHaAvailable(record);
   const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
   const guest =
     model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
   if (guest === null) return () => ha;
-  const closed = checkWriteAccess(rights, record.key);
+  const closed = checkWriteAccess(permissions, record.key);
   const { quorum, fencing, missingPrivileges } = record;
   const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
   return (command) => {
@@ -66,11 +66,11 @@ function nodeOff(
   command: OperationCommand,
   node: ClusterNode,
   cluster: Cluster,
-  rights: Rights | undefined,
+  permissions: WritePermissions | undefined,
 ): OperationRejection | null {
   const { key, quorum } = cluster;
   const isForGuests = command === 'drain' || isGuestVerb(command);
-  const closed = checkWriteAccess(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
+  const closed = checkWriteAccess(permissions, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);
   if (command === 'wake_node' && isLost === false) return rejection('unfit', availabilityMessages.nodeOnline());

@@ -116,10 +116,10 @@ describe('a row menu disables operations that are currently unavailable', () => 
     writable_clusters: ['prod'],
   };
   /** Returns the disabled operations and the menu's reasons, and checks that the tree and the pages agree. */
-  const off = (records: Partial<FleetRecords>, id: string, rights: object = {}): string => {
+  const off = (records: Partial<FleetRecords>, id: string, permissionOverrides: object = {}): string => {
     const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
-    const person = { ...me, permissions: [...me.permissions], ...rights };
-    model.setRights('demo', {
+    const person = { ...me, permissions: [...me.permissions], ...permissionOverrides };
+    model.setPermissions('demo', {
       connectionName: 'Office',
       nameCluster: (key: string) => key,
       isOffered: true,
@@ -145,14 +145,14 @@ describe('a row menu disables operations that are currently unavailable', () => 
     assert.equal(inTree, onPage);
     return inTree ?? '';
   };
-  const guest = (over: object, cluster: object = {}, rights: object = {}) =>
+  const guest = (over: object, cluster: object = {}, permissionOverrides: object = {}) =>
     off(
       {
         clusters: [buildCluster('prod', cluster)],
         guests: [buildGuest(150, { status: 'running', haManaged: 'notManaged', ...over })],
       },
       'guest:demo.prod/150',
-      rights,
+      permissionOverrides,
     );
 
   it('while the guest is locked', () => {

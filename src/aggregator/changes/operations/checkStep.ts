@@ -77,7 +77,7 @@ export async function checkStep(
     const [membership, subject] = await Promise.all([
       membershipPromise,
       verb.on.read(api, step.subject, isOffline),
-      probe.rights(),
+      probe.privileges(),
     ]);
     if (subject === null) return halt('guest_gone', operationStepMessages.subjectGone(target));
     if (expectedName !== null && subject.name !== expectedName)

@@ -16,7 +16,7 @@ import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { blocked, decisive } from '../preflight/findings.ts';
-import { rightsFindings } from '../preflight/rightsFindings.ts';
+import { privilegeFindings } from '../preflight/rightsFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { fieldFindings } from './fieldFindings.ts';
@@ -226,8 +226,8 @@ async function prepareReadable(
     );
     const { findings, calls } = prepared;
     const cards = await mtuFindings(diff.kind, calls, node, probe);
-    const rights = await rightsFindings(diff.kind, calls, probe);
-    return { ...prepared, findings: [...findings, ...cards, ...rights] };
+    const privilegeIssues = await privilegeFindings(diff.kind, calls, probe);
+    return { ...prepared, findings: [...findings, ...cards, ...privilegeIssues] };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     const message = planFindingMessages.dependencyUnreadable({ error: error.message });

@@ -43,7 +43,7 @@ const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly strin
  * Checks that the token may make all of these calls. Proxmox checks each call separately, so it could create a clone
  * and then reject its settings.
  */
-export async function rightsFindings(
+export async function privilegeFindings(
   kind: Kind,
   calls: readonly PreparedCall[],
   probe: ClusterProbe,
@@ -61,11 +61,11 @@ export async function rightsFindings(
 
 /** Returns findings for the unmet requirements; none when the token's privileges cannot be read. */
 export async function lackFindings(needs: readonly Need[], probe: ClusterProbe): Promise<PlanFinding[]> {
-  const rights = needs.length === 0 ? null : await probe.rights();
-  if (rights === null) return [];
+  const privilegesByPath = needs.length === 0 ? null : await probe.privileges();
+  if (privilegesByPath === null) return [];
   const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
   for (const { privileges, paths, what } of needs) {
-    if (paths.some((path) => privileges.some((privilege) => mayUse(rights, path, privilege)))) continue;
+    if (paths.some((path) => privileges.some((privilege) => mayUse(privilegesByPath, path, privilege)))) continue;
     const key = [paths[0], ...privileges].join();
     const entry = missing.get(key) ?? {
       privileges: privileges.join(' or '),
@@ -174,15 +174,15 @@ function spaceOn(storage: string, what: string): Need {
  * Returns whether the token has a privilege on a path. Proxmox lists only paths with an ACL; privileges that
  * propagate apply below them.
  */
-function mayUse(rights: PvePermissions, path: string, privilege: string): boolean {
+function mayUse(privilegesByPath: PvePermissions, path: string, privilege: string): boolean {
   // The bridge may be a VNet in another zone, and its zone is not known here.
-  if (privilege === 'SDN.Use' && [...rights].some(([at, given]) => isOtherZone(at) && given.has(privilege)))
+  if (privilege === 'SDN.Use' && [...privilegesByPath].some(([at, given]) => isOtherZone(at) && given.has(privilege)))
     return true;
-  const own = rights.get(path);
+  const own = privilegesByPath.get(path);
   if (own !== undefined) return own.has(privilege);
   for (let above = path; above !== ''; ) {
     above = above.slice(0, above.lastIndexOf('/'));
-    const given = rights.get(above);
+    const given = privilegesByPath.get(above);
     if (given !== undefined) return given.get(privilege) === true;
   }
   // No listed path decides this, so leave the check to Proxmox.

@@ -127,7 +127,7 @@ export class ClusterProbe {
   }
 
   /** Returns the token's privileges by path; `null` when they cannot be read. */
-  async rights(): Promise<PvePermissions | null> {
+  async privileges(): Promise<PvePermissions | null> {
     return parsePermissions(await this.#once('rights', () => this.#optional('/access/permissions')));
   }
 

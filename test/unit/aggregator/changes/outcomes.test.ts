@@ -385,8 +385,8 @@ describe('the outcome of a destroy', () => {
       ended("unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied", () => {
         for (const storage of ['local-lvm', 'ceph']) {
           const path = `/storage/${storage}`;
-          const rights = { [listed === null ? 'Datastore.Audit' : 'Datastore.Allocate']: 1 };
-          harness.cluster.set(`/access/permissions?path=${encodeURIComponent(path)}`, { [path]: rights });
+          const privileges = { [listed === null ? 'Datastore.Audit' : 'Datastore.Allocate']: 1 };
+          harness.cluster.set(`/access/permissions?path=${encodeURIComponent(path)}`, { [path]: privileges });
           harness.cluster.set(
             `/nodes/pve1${path}/content?vmid=105`,
             (listed ?? []).filter((volid) => volid.startsWith(storage)).map((volid) => ({ volid })),

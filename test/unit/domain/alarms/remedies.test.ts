@@ -55,7 +55,7 @@ describe('actions of an alarm', () => {
     const buttons = () =>
       alarmBanners(bench.model, bench.model.clusters())[0]?.buttons.map(({ label, off }) => [label, off]);
     const me = { permissions: [], writes_enabled: true, writable_clusters: [] };
-    bench.model.setRights('c0', {
+    bench.model.setPermissions('c0', {
       connectionName: 'Office',
       nameCluster: (key: string) => key,
       isOffered: true,

@@ -147,7 +147,7 @@ describe('the buttons of a guest', () => {
     const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
     const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
     const why = (rowId: string, poller: ChangesSnapshot) => {
-      model.setRights('demo', poller);
+      model.setPermissions('demo', poller);
       return offSentences(model, rowId);
     };
     const titles = (...operations: VerbName[]) =>

@@ -1,7 +1,7 @@
 import { clone as declared } from '../../../../contract/operate/guest/clone.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../intentCluster.ts';
-import { rightsFindings } from '../../preflight/rightsFindings.ts';
+import { privilegeFindings } from '../../preflight/rightsFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { isNumberFree } from '../../probe/guestNumber.ts';
 import { identifyCloneTask } from '../../tasks/cloneTask.ts';
@@ -51,7 +51,7 @@ export const clone = guestVerb(declared, {
     ]);
     const path = `${guestPath(node, kind, vmid)}/clone`;
     const call = { method: 'POST', path, params: { newid: String(newid) }, standing } as const;
-    const [lacking = null] = await rightsFindings(kind, [call], new ClusterProbe(api));
+    const [lacking = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
     return lacking;
   },
 
