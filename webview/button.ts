@@ -9,14 +9,14 @@ import { webviewMessages } from './webviewMessages.ts';
  */
 export function drawButtons(buttons: readonly ActionButton[]): TemplateResult[] {
   return buttons.map((button, at) =>
-    drawButton(button, button.isOffSaid === true || button.off === buttons[at + 1]?.off),
+    drawButton(button, button.isReasonShown === true || button.off === buttons[at + 1]?.off),
   );
 }
 
 /** Renders a button, followed by the reason if it is disabled. */
 function drawButton(
   { label, off = null, isMain, isDanger, isExpanded, action }: ActionButton,
-  isSaid: boolean,
+  isReasonShownElsewhere: boolean,
 ): TemplateResult {
   return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isMain === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}
     aria-expanded=${isExpanded ?? nothing} aria-label=${off === null ? label : webviewMessages.disabledButton({ label, reason: off })} @click=${({
@@ -24,5 +24,5 @@ function drawButton(
     }: MouseEvent) => {
       // Ignore the second click of a double click. It could hit another button that has moved into this position.
       if (off === null && clicks < 2) act(action);
-    }}>${label}</vscode-button>${off === null || isSaid ? nothing : html`<span class="reason">${off}</span>`}</span>`;
+    }}>${label}</vscode-button>${off === null || isReasonShownElsewhere ? nothing : html`<span class="reason">${off}</span>`}</span>`;
 }

@@ -105,9 +105,9 @@ export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z
  */
 function rejectionOf(reply: HttpReply): Error {
   const { status, body } = reply;
-  const said = wordsOf(body);
-  if (said !== null && status >= 400 && status !== 401 && status !== 429)
-    return new ServerRejectionError(status, said.reason, plainText(said.detail, 600));
+  const errorBody = wordsOf(body);
+  if (errorBody !== null && status >= 400 && status !== 401 && status !== 429)
+    return new ServerRejectionError(status, errorBody.reason, plainText(errorBody.detail, 600));
   const failure = replyFailure(reply, '');
   return new ClientError(
     failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),

@@ -68,7 +68,7 @@ export interface ActionButton {
   /** If set, the button is disabled for this reason. */
   readonly off?: string | null;
   /** Whether the page shows the reason elsewhere, so that the button exposes it only on hover and to screen readers. */
-  readonly isOffSaid?: boolean;
+  readonly isReasonShown?: boolean;
   /** Whether this is the primary action. */
   readonly isMain?: boolean;
   /** Whether the action cannot be undone. */

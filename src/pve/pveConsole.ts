@@ -97,8 +97,8 @@ export async function joinConsole(
   const messages = new HeldMessages(socket);
   if (proxy === 'termproxy') {
     socket.send(`${user}:${ticket}\n`);
-    const said = await messages.first(greeting.length);
-    if (said?.toString('latin1') !== greeting) {
+    const received = await messages.first(greeting.length);
+    if (received?.toString('latin1') !== greeting) {
       socket.terminate();
       throw user.includes('!') ? new TokenTerminalClosed(host.endpoint) : closed(host.endpoint, null);
     }

@@ -76,14 +76,14 @@ describe('HA operations in a real extension host', () => {
   });
 
   it('create a group after showing its effect', async () => {
-    const said = await run(
+    const shownMessages = await run(
       'proxbox.ha.createGroup',
       'cluster:ha.lab',
       ['pve2|pve3', haImpactMessages.onlyNodes()],
       haCommandMessages.createButton(),
     );
     assert.match(
-      said[0] ?? '',
+      shownMessages[0] ?? '',
       startsWith(
         messagePattern(haCommandMessages.createTitle, {
           target: haCommandMessages.groupLabel({ name: 'on-pve2' }),
@@ -92,7 +92,7 @@ describe('HA operations in a real extension host', () => {
       ),
     );
     assert.equal(
-      said[1],
+      shownMessages[1],
       `${changeTextMessages.group({ name: 'on-pve2' })}: ${haStepMessages.sectionCreated()}\n`,
     );
     assert.ok(world().store.groups.has('on-pve2'));
@@ -101,8 +101,8 @@ describe('HA operations in a real extension host', () => {
   it('move a disk of one of the guests on a full storage', async () => {
     const guests = ['guest:ha.lab/110', 'guest:ha.lab/111'];
     const picks = [vmLabel(111, 'ci-runner-2'), 'nas'];
-    const said = await command('proxbox.guest.moveDisk', guests, { picks });
-    assert.deepEqual(said, [
+    const shownMessages = await command('proxbox.guest.moveDisk', guests, { picks });
+    assert.deepEqual(shownMessages, [
       `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
     ]);
     const diskOf = (vmid: number) => world().guests.get(vmid)?.config.get('scsi0')?.split(':')[0];
@@ -117,9 +117,9 @@ describe('HA operations in a real extension host', () => {
     await run('proxbox.ha.setState', id, ['started'], null);
     await eventually('the error', () => (state() === 'error' ? true : undefined), state);
     await admin('/tasks/faults/clear', {});
-    const said = await run('proxbox.ha.recover', id, [], haCommandMessages.recover());
+    const shownMessages = await run('proxbox.ha.recover', id, [], haCommandMessages.recover());
     assert.match(
-      said[0] ?? '',
+      shownMessages[0] ?? '',
       inOrder(
         messagePattern(haImpactMessages.inErrorOnNode, { node: 'pve3' }),
         messagePattern(haImpactMessages.taskFailedAt, {
@@ -130,7 +130,7 @@ describe('HA operations in a real extension host', () => {
       ),
     );
     assert.equal(
-      said[1],
+      shownMessages[1],
       `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
     );
     assert.equal(world().guests.get(104)?.status, 'running');
@@ -145,13 +145,13 @@ describe('HA operations in a real extension host', () => {
       await eventually(crmState, () => parts.services.model.resource(id)?.state === crmState || undefined);
     };
     await force('error');
-    const said: unknown[] = [];
+    const shownMessages: unknown[] = [];
     let ended = 0;
     const answer = async (text: unknown): Promise<string> => {
-      said.push(text);
+      shownMessages.push(text);
       await eventually(
         'the second click to finish or to prompt',
-        () => ended > 0 || said.length > 1 || undefined,
+        () => ended > 0 || shownMessages.length > 1 || undefined,
       );
       await force('started');
       return haCommandMessages.recover();
@@ -163,11 +163,11 @@ describe('HA operations in a real extension host', () => {
     await answering('showWarningMessage', answer, () =>
       answering(
         'showErrorMessage',
-        (text) => void said.push(text),
+        (text) => void shownMessages.push(text),
         () => Promise.all([click(), click()]),
       ),
     );
-    assert.deepEqual(said, [
+    assert.deepEqual(shownMessages, [
       haCommandMessages.recoverQuestion({ guests: vmLabel(101, 'web-1') }),
       haCommandMessages.alreadyRecovered({ guests: vmLabel(101, 'web-1') }),
     ]);

@@ -190,9 +190,9 @@ describe("an operator's day", function () {
     await command('proxbox.ha.setState', licence, { picks: ['started'] });
     await shows(licence, messagePattern(haResourceStateMessages.error));
     await admin('/tasks/faults/clear', {});
-    const said = await command('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
+    const shownMessages = await command('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
     assert.match(
-      said[0] ?? '',
+      shownMessages[0] ?? '',
       inOrder(
         messagePattern(haImpactMessages.inErrorOnNode, { node: 'pve3' }),
         messagePattern(haImpactMessages.taskFailedAt, {
@@ -203,7 +203,7 @@ describe("an operator's day", function () {
       ),
     );
     assert.equal(
-      said[1],
+      shownMessages[1],
       `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
     );
   };

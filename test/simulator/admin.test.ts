@@ -160,7 +160,7 @@ describe('simulator admin routes', () => {
   it('list, play and stop scenarios', async () => {
     interface Scenes {
       scenarios: { id: string; clusters: string[] }[];
-      playing: { id: string; cluster: string; isOver: boolean; said: { text: string }[] } | null;
+      playing: { id: string; cluster: string; isOver: boolean; messages: { text: string }[] } | null;
     }
     const scenes = async (): Promise<Scenes> => (await admin('GET', '/scenario')).json() as unknown as Scenes;
     const before = await scenes();
@@ -171,7 +171,7 @@ describe('simulator admin routes', () => {
     await clock.advance(10_000);
     const { playing } = await scenes();
     assert.deepEqual([playing?.id, playing?.cluster, playing?.isOver], ['node-failure', 'lab', false]);
-    assert.match(playing?.said[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
+    assert.match(playing?.messages[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
     const second = await admin('POST', '/scenario', { id: 'split' });
     assert.deepEqual(
       [second.status, errorOf(second).error],

@@ -43,10 +43,10 @@ describe('scripted scenarios', () => {
   };
 
   it('node failure: resources are fenced and recovered on other nodes, and the cluster settles', async () => {
-    const said = await play('node-failure', 900);
-    assert.equal(said.length, 5);
+    const messages = await play('node-failure', 900);
+    assert.equal(messages.length, 5);
     const node =
-      [...cluster().nodes.keys()].find((name) => said[0] === scenarioMessages.powerLost({ node: name })) ??
+      [...cluster().nodes.keys()].find((name) => messages[0] === scenarioMessages.powerLost({ node: name })) ??
       '';
     const lost = [...seen].filter(([, states]) => states.includes(`fence@${node}`));
     assert.ok(lost.length > 1);
@@ -63,11 +63,11 @@ describe('scripted scenarios', () => {
   });
 
   it('network partition: the majority elects a new master and recovers after reconnection', async () => {
-    const said = await play('split', 1200);
-    assert.match(said[0] ?? '', messagePattern(scenarioMessages.isolated, { nodes: /.*px-02.*/ }));
+    const messages = await play('split', 1200);
+    assert.match(messages[0] ?? '', messagePattern(scenarioMessages.isolated, { nodes: /.*px-02.*/ }));
     assert.ok(
-      said.some((text) => messagePattern(scenarioMessages.newMaster, { node: /px-0[345]/ }).test(text)),
-      said.join('\n'),
+      messages.some((text) => messagePattern(scenarioMessages.newMaster, { node: /px-0[345]/ }).test(text)),
+      messages.join('\n'),
     );
     isAtRest();
   });
@@ -78,9 +78,9 @@ describe('scripted scenarios', () => {
     );
     const stuck = 'vm:1040';
     const sinceS = probe.clock.now() / 1000;
-    const said = await play('rolling-reboot', 3600);
-    assert.equal(said.filter((text) => messagePattern(scenarioMessages.rebooting).test(text)).length, 4);
-    assert.ok(said.includes(scenarioMessages.nodeSkipped({ node: 'px-05', count: 1 })), said.join('\n'));
+    const messages = await play('rolling-reboot', 3600);
+    assert.equal(messages.filter((text) => messagePattern(scenarioMessages.rebooting).test(text)).length, 4);
+    assert.ok(messages.includes(scenarioMessages.nodeSkipped({ node: 'px-05', count: 1 })), messages.join('\n'));
     const restarts = [...cluster().nodes.keys()]
       .flatMap((node) => cluster().tasks.ofNode(node))
       .filter(({ type, starttime }) => starttime >= sinceS && /^qm(?:start|shutdown|stop)$/.test(type));

@@ -14,7 +14,7 @@ describe('buttons and links on a page', function () {
   after(() => shown.close());
 
   const button = (label: string, off: string | null = null, isOffSaid = false): ActionButton => ({
-    ...{ label, off, isOffSaid },
+    ...{ label, off, isReasonShown: isOffSaid },
     action: { kind: 'input', name: label, value: '' },
   });
   const page = (buttons: readonly ActionButton[]): PageContent => ({

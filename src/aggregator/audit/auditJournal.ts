@@ -62,7 +62,7 @@ const pageRows = 2_000;
 type Head = Pick<AuditRow, 'entry_id' | 'actor' | 'key_id' | 'action' | 'target' | 'cluster'>;
 
 /** The other content of a row, before secrets are removed. */
-interface Said extends Partial<AuditCompletion> {
+interface RowContent extends Partial<AuditCompletion> {
   readonly phase: AuditPhase;
 }
 
@@ -237,7 +237,7 @@ export class AuditJournal {
   /** Writes the first row of an entry and returns the entry's ID. */
   async #writeFirst(
     { actor, keyId, action, target, cluster, entryId }: AuditAction,
-    said: Said,
+    content: RowContent,
   ): Promise<string> {
     const head = {
       entry_id: entryId ?? randomUUID(),
@@ -247,7 +247,7 @@ export class AuditJournal {
       target: this.#toText(target),
       cluster: cluster ?? null,
     };
-    await this.#writing((db) => this.#append(db, head, said));
+    await this.#writing((db) => this.#append(db, head, content));
     return head.entry_id;
   }
 
@@ -261,7 +261,7 @@ export class AuditJournal {
   }
 
   /** Appends a row unless the entry already has one of that phase, which makes retries safe. */
-  async #append(db: Kysely<StoreSchema>, head: Head, said: Said): Promise<void> {
+  async #append(db: Kysely<StoreSchema>, head: Head, content: RowContent): Promise<void> {
     // SQLite transactions already hold the only write lock.
     if (this.#options.dialect === 'postgres')
       await sql`select pg_advisory_xact_lock(${sql.lit(chainLock)})`.execute(db);
@@ -273,10 +273,10 @@ export class AuditJournal {
       .executeTakeFirst();
     const row = {
       ...head,
-      phase: said.phase,
-      result: said.result ?? null,
-      message: this.#toText(said.message),
-      details_json: this.#toJson(said.outcome),
+      phase: content.phase,
+      result: content.result ?? null,
+      message: this.#toText(content.message),
+      details_json: this.#toJson(content.outcome),
       seq: (last?.seq ?? 0) + 1,
       at_ms: this.#options.clock.now(),
       prev_hash: last?.hash ?? chainStart,

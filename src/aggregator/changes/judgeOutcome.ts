@@ -9,20 +9,20 @@ import type { Outcome } from '../../contract/intent/outcome.ts';
 export type Seen = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
 
 /** What Proxmox reported about the call. `nothing`: the response was lost, and there is no task for it. */
-export type Said = 'well' | 'warnings' | 'error' | 'nothing';
+export type ReportedResult = 'well' | 'warnings' | 'error' | 'nothing';
 
 /** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
-export function deriveOutcome(seen: Seen, said: Said): Outcome {
+export function deriveOutcome(seen: Seen, reported: ReportedResult): Outcome {
   switch (seen) {
     case 'all':
-      return said === 'warnings' || said === 'error' ? 'done_with_warnings' : 'done';
+      return reported === 'warnings' || reported === 'error' ? 'done_with_warnings' : 'done';
     case 'waiting':
       return 'waits_for_restart';
     case 'part':
       return 'partly_done';
     case 'none':
       // A change that Proxmox reported as done but does not show may still appear, or may have been reverted.
-      return said === 'error' || said === 'nothing' ? 'refused' : 'unknown';
+      return reported === 'error' || reported === 'nothing' ? 'refused' : 'unknown';
     case 'unclear':
       return 'unknown';
   }
@@ -53,11 +53,11 @@ const published: Readonly<Record<Outcome, Pick<ChangeEnd, 'status' | 'reason'>>>
  */
 export function endWith(
   seen: Seen,
-  said: Said,
+  reported: ReportedResult,
   message: string,
   reason: string | null | undefined = undefined,
 ): ChangeEnd {
-  const outcome = deriveOutcome(seen, said);
+  const outcome = deriveOutcome(seen, reported);
   const { status, reason: usual } = published[outcome];
   return { outcome, status, reason: reason === undefined ? usual : reason, message };
 }

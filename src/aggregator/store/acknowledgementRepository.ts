@@ -34,11 +34,11 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
       return byCluster;
     },
     async save(cluster, { alarm, by, atMs, guests }) {
-      const said = { actor: by, at_ms: atMs, guests_json: JSON.stringify(guests) };
+      const columns = { actor: by, at_ms: atMs, guests_json: JSON.stringify(guests) };
       await db
         .insertInto('acknowledgements')
-        .values({ cluster, alarm, ...said })
-        .onConflict((conflict) => conflict.columns(['cluster', 'alarm']).doUpdateSet(said))
+        .values({ cluster, alarm, ...columns })
+        .onConflict((conflict) => conflict.columns(['cluster', 'alarm']).doUpdateSet(columns))
         .execute();
     },
     async end(cluster, alarm, atMs) {

@@ -43,11 +43,11 @@ export class Acknowledgements {
    */
   of(alarm: Alarm, shared: readonly StoredAcknowledgement[]): Acknowledgement | null {
     const own = this.#local.get(alarm.id);
-    const said = [
+    const acknowledgement = [
       ...shared.filter(({ alarmId }) => alarmId === alarm.id),
       ...(own === undefined ? [] : [own]),
     ];
-    const holding = said.find((one) => isAbout(one, alarm));
+    const holding = acknowledgement.find((one) => isAbout(one, alarm));
     return holding === undefined ? null : { by: holding.by, atMs: holding.atMs };
   }
 
@@ -79,10 +79,10 @@ export class Acknowledgements {
 }
 
 /** Whether an acknowledgement still covers the alarm. */
-function isAbout(said: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
+function isAbout(acknowledgement: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
   // An alarm that started after the acknowledgement is a new occurrence.
-  if (sinceMs !== null && sinceMs > said.atMs) return false;
-  const then = new Set(said.guests);
+  if (sinceMs !== null && sinceMs > acknowledgement.atMs) return false;
+  const then = new Set(acknowledgement.guests);
   return guests.every(({ id }) => then.has(id));
 }
 

@@ -96,7 +96,7 @@ export function alarmTextFields(condition: StateLabel, impact: StateLabel | null
 }
 
 /** Returns the fields that an alarm takes from the state that causes it. */
-export function saidBy({
+export function fieldsFromState({
   tone,
   icon,
   explanation,

@@ -7,7 +7,7 @@ import { exhaustedRatio, isNodeLost } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
-import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
@@ -27,7 +27,7 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
-        ...saidBy(state),
+        ...fieldsFromState(state),
         about: id,
         subject: messages.storage({ storage: storageLabel(storage) }),
         what: storageCondition(state),

@@ -8,7 +8,7 @@ import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
-import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf, resourceNames } from './guestNames.ts';
@@ -36,7 +36,7 @@ function splitAlarm(scene: ClusterScene): Alarm {
   const missing =
     context.lastKnown === null ? source.lostNodes(entry.id).filter((node) => !minority.includes(node)) : [];
   const guests = guestsOn(scene, [...minority, ...missing]);
-  const common = { ...saidBy(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
+  const common = { ...fieldsFromState(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
@@ -83,7 +83,7 @@ function lossAlarm(scene: ClusterScene): Alarm {
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
-    ...saidBy(context.quorum),
+    ...fieldsFromState(context.quorum),
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
@@ -204,7 +204,7 @@ export function voteAlarms({ entry, context, hasLostNodes }: ClusterScene): Alar
   if (isProblemTone(device.tone))
     alarms.push(
       clusterAlarm(entry, {
-        ...saidBy(device),
+        ...fieldsFromState(device),
         kind: 'deviceLost',
         what: messages.deviceDisconnected,
         cost: marginMessage(margin),
@@ -214,7 +214,7 @@ export function voteAlarms({ entry, context, hasLostNodes }: ClusterScene): Alar
   if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasLostNodes)
     alarms.push(
       clusterAlarm(entry, {
-        ...saidBy(quorum),
+        ...fieldsFromState(quorum),
         kind: 'marginGone',
         what: messages.noMargin,
         cost:

@@ -5,7 +5,7 @@ import { isRejected } from '../../ha/prediction/clusterPicture.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
-import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { resourceNames } from './guestNames.ts';
@@ -28,7 +28,7 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
     const guests = rule.resources.map((sid) => guestOf({ source, entry }, sid));
     return [
       clusterAlarm(entry, {
-        ...saidBy(state),
+        ...fieldsFromState(state),
         kind: 'ruleBroken',
         tone: 'warn',
         about: id,

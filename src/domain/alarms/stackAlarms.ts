@@ -10,7 +10,7 @@ import { stateMessages } from '../states/stateMessages.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
-import { type Alarm, type AlarmDetails, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
@@ -24,7 +24,7 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
   if (isProblemTone(fencing.tone))
     alarms.push(
       clusterAlarm(entry, {
-        ...saidBy(fencing),
+        ...fieldsFromState(fencing),
         kind: 'haOff',
         ...(isDisarmed(entry) ? { meaning: haAlarmMessages.disarmedExplanation() } : {}),
         ...stackCondition(entry.record.fencing),
@@ -38,7 +38,7 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
   if (isProblemTone(master.tone) && !isLost)
     alarms.push(
       clusterAlarm(entry, {
-        ...saidBy(master),
+        ...fieldsFromState(master),
         kind: master.tone === 'fail' ? 'managerSilent' : 'nodeTrouble',
         what: master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
         sinceMs: master.sinceMs,
@@ -78,7 +78,7 @@ export function memberAlarms({ source, entry }: ClusterScene): Alarm[] {
     const guests = index.guestsOn(node.name).size;
     return [
       clusterAlarm(entry, {
-        ...saidBy(state),
+        ...fieldsFromState(state),
         kind,
         about: id,
         subject: nameText(node.name),

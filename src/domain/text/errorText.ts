@@ -56,8 +56,8 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   const owner = plainText(context.clusterName ?? context.connectionName, 60);
   const endpoint = words.atEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
   // A connection that has no name yet is named after its host, which must not appear twice.
-  const isSaid = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
-  const who = endpoint === null ? owner : isSaid ? endpoint : `${owner}/${endpoint}`;
+  const isOwnerTheHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
+  const who = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
   const { connectionId } = context;
   const buttons: ActionButton[] =
     connectionId === undefined

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
-import { said, saidAll } from './findingText.ts';
+import { sanitizeName, formatNames } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
 import { type RuleAnalysis, ruleCalled } from './ruleBook.ts';
 
@@ -38,8 +38,8 @@ export function brokenAffinity(
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
             severity: 'warning',
-            ...titled(checkMessages.apartTogetherTitle.message({ sids: saidAll(sids), node: said(node) })),
-            explanation: joinSentences(checkMessages.apartTogether({ rule: called, node: said(node) }), why),
+            ...titled(checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) })),
+            explanation: joinSentences(checkMessages.apartTogether({ rule: called, node: sanitizeName(node) }), why),
             nextStep:
               why === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
             subjects: about({ sids, nodes: [node], rules: [rule.id] }),
@@ -49,7 +49,7 @@ export function brokenAffinity(
     const sids = [...byNode.values()].flat();
     const why = whyLeftSo(sids, snapshot, analysis, places);
     const where = [...byNode].map(([node, sids]) =>
-      checkMessages.resourcesOnNode({ sids: saidAll(sids), node: said(node) }),
+      checkMessages.resourcesOnNode({ sids: formatNames(sids), node: sanitizeName(node) }),
     );
     const placements = where.slice(0, maxListedNodes).join(', ');
     const summary =
@@ -88,9 +88,9 @@ function whyLeftSo(
     return blocking === null
       ? null
       : checkMessages.affinityBlocked({
-          sid: said(sid),
-          nodes: saidAll(preferred, 'or'),
-          blockers: saidAll([...new Set(blocking)]),
+          sid: sanitizeName(sid),
+          nodes: formatNames(preferred, 'or'),
+          blockers: formatNames([...new Set(blocking)]),
         });
   });
   return reasons.includes(null) ? null : (reasons[0] ?? null);

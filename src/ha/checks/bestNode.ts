@@ -3,7 +3,7 @@ import { reportedFailback } from '../prediction/reportedFailback.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type FamilyFindings, type Finding, type FindingsInput, titled } from './finding.ts';
-import { said, saidAll } from './findingText.ts';
+import { sanitizeName, formatNames } from './findingText.ts';
 import { inTheWay, placesOf } from './inTheWay.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
@@ -57,7 +57,7 @@ export function notOnBestNode(
     const isBlocked = inTheWay(sid, preferred, analysis, places) !== null;
     const id = ruleOf.get(sid);
     const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, snapshot);
-    const preferredNames = saidAll(preferred, 'or');
+    const preferredNames = formatNames(preferred, 'or');
     return [
       {
         id: `not-on-best-node/${sid}`,
@@ -65,8 +65,8 @@ export function notOnBestNode(
         severity: isBlocked ? 'information' : 'warning',
         ...titled(
           checkMessages.notOnBestNodeTitle.message({
-            sid: said(sid),
-            node: said(node),
+            sid: sanitizeName(sid),
+            node: sanitizeName(node),
             preferred: preferredNames,
           }),
         ),

@@ -4,7 +4,7 @@ import { type ClusterSnapshot, isRejected } from '../prediction/clusterPicture.t
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
-import { said, saidAll } from './findingText.ts';
+import { sanitizeName, formatNames } from './findingText.ts';
 import { type RuleAnalysis, ruleSubject } from './ruleBook.ts';
 
 interface ConflictTexts {
@@ -41,8 +41,8 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       severity: 'warning',
       ...titled(
         title.message({
-          rules: saidAll(subjects.flatMap(({ rules, groups }) => [...rules, ...groups])),
-          sids: saidAll(resources),
+          rules: formatNames(subjects.flatMap(({ rules, groups }) => [...rules, ...groups])),
+          sids: formatNames(resources),
           count: resources.length,
         }),
       ),
@@ -63,7 +63,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
         id: `rule-refused/${name}`,
         code: 'rule-refused',
         severity: 'warning',
-        ...titled(checkMessages.ruleRejectedTitle.message({ rule: said(name) })),
+        ...titled(checkMessages.ruleRejectedTitle.message({ rule: sanitizeName(name) })),
         explanation: joinSentences(checkMessages.rulesIgnored({ count: 1 }), quoted(text)),
         nextStep: checkMessages.ruleRejectedStep(),
         subjects: about({ rules: [name] }),

@@ -5,7 +5,7 @@ import { about, type Finding, type NotCurrent, titled } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Further reasons are only counted. */
-const reasonsSaid = 5;
+const maxListedReasons = 5;
 
 /** Explanations of why no check can run on a cluster. */
 export const whyNotCurrent: Readonly<Record<NotCurrent, () => string>> = {
@@ -39,7 +39,7 @@ export function whyNotRead(name: SectionName, { state, droppedRows }: Section): 
 
 /** Builds the single finding that covers all checks that could not run. */
 export function notChecked(checked: 'none' | 'some', reasons: readonly string[]): Finding {
-  const more = reasons.length - reasonsSaid;
+  const more = reasons.length - maxListedReasons;
   return {
     id: 'not-checked',
     code: 'not-checked',
@@ -48,7 +48,7 @@ export function notChecked(checked: 'none' | 'some', reasons: readonly string[])
       (checked === 'none' ? checkMessages.notCheckedTitle : checkMessages.partlyCheckedTitle).message(),
     ),
     explanation: joinSentences(
-      ...reasons.slice(0, reasonsSaid),
+      ...reasons.slice(0, maxListedReasons),
       more > 0 ? checkMessages.moreReasons({ count: more }) : null,
     ),
     nextStep: checkMessages.notCheckedStep(),

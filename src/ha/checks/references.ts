@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { listOf } from '../rules/sections.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
-import { said, saidAll } from './findingText.ts';
+import { sanitizeName, formatNames } from './findingText.ts';
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
 export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
@@ -22,9 +22,9 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
             ...titled(
               checkMessages.unknownNodeTitle.message({
                 rule: (kind === 'rules' ? checkMessages.ruleLabel : checkMessages.groupLabel)({
-                  name: said(name),
+                  name: sanitizeName(name),
                 }),
-                nodes: saidAll(absent),
+                nodes: formatNames(absent),
                 count: absent.length,
               }),
             ),
@@ -58,7 +58,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
         id: `unknown-guest/${sid}`,
         code: 'unknown-guest',
         severity: 'warning',
-        ...titled(checkMessages.resourceWithoutGuestTitle.message({ sid: said(sid) })),
+        ...titled(checkMessages.resourceWithoutGuestTitle.message({ sid: sanitizeName(sid) })),
         explanation: checkMessages.resourceWithoutGuest(),
         nextStep: checkMessages.resourceWithoutGuestStep(),
         subjects: about({ sids: [sid] }),
@@ -80,8 +80,8 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   severity: 'warning',
                   ...titled(
                     checkMessages.unknownGuestTitle.message({
-                      rule: said(rule.name),
-                      sids: saidAll(absent),
+                      rule: sanitizeName(rule.name),
+                      sids: formatNames(absent),
                       count: absent.length,
                     }),
                   ),
@@ -99,8 +99,8 @@ export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Fi
                   severity: 'information',
                   ...titled(
                     checkMessages.notHaResourceTitle.message({
-                      rule: said(rule.name),
-                      sids: saidAll(outside),
+                      rule: sanitizeName(rule.name),
+                      sids: formatNames(outside),
                       count: outside.length,
                     }),
                   ),
@@ -126,7 +126,7 @@ export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): 
             id: `unknown-group/${sid}`,
             code: 'unknown-group',
             severity: 'warning',
-            ...titled(checkMessages.unknownGroupTitle.message({ sid: said(sid), group: said(group) })),
+            ...titled(checkMessages.unknownGroupTitle.message({ sid: sanitizeName(sid), group: sanitizeName(group) })),
             explanation: checkMessages.unknownGroup(),
             nextStep: checkMessages.unknownGroupStep(),
             subjects: about({ sids: [sid], groups: [group] }),

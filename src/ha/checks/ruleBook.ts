@@ -5,7 +5,7 @@ import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../r
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { checkMessages } from './checkMessages.ts';
-import { said } from './findingText.ts';
+import { sanitizeName } from './findingText.ts';
 
 /** A cluster's HA rules and groups, classified as active, conflicting or not understood. */
 export interface RuleAnalysis {
@@ -72,6 +72,6 @@ export function ruleSubject(id: string, { groups }: ClusterSnapshot): { rules: s
 export function ruleCalled(id: string, snapshot: ClusterSnapshot): string {
   const [group] = ruleSubject(id, snapshot).groups;
   return group === undefined
-    ? checkMessages.ruleLabel({ name: said(id) })
-    : checkMessages.groupLabel({ name: said(group) });
+    ? checkMessages.ruleLabel({ name: sanitizeName(id) })
+    : checkMessages.groupLabel({ name: sanitizeName(group) });
 }

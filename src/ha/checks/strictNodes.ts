@@ -3,7 +3,7 @@ import type { NodeAffinityRule } from '../rules/affinityRules.ts';
 import type { ResourceActivity } from './atRest.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type Finding, titled } from './finding.ts';
-import { said, saidAll } from './findingText.ts';
+import { sanitizeName, formatNames } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
 import { type RuleAnalysis, ruleCalled, ruleSubject } from './ruleBook.ts';
 
@@ -26,7 +26,7 @@ export function outsideStrictNodes(
           id: `outside-strict-nodes/${rule.id}/${sid}`,
           code: 'outside-strict-nodes',
           severity: 'warning',
-          ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: said(sid), node: said(node) })),
+          ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: sanitizeName(sid), node: sanitizeName(node) })),
           ...advice,
           subjects: about({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, snapshot) }),
         },
@@ -43,7 +43,7 @@ function whyStillOutside(
   analysis: RuleAnalysis,
   places: ReadonlyMap<string, string>,
 ): Pick<Finding, 'explanation' | 'nextStep'> {
-  const nodes = saidAll(allowed);
+  const nodes = formatNames(allowed);
   const open = allowed.filter((name) => usable.includes(name));
   if (open.length === 0)
     return {
@@ -54,7 +54,7 @@ function whyStillOutside(
   return blocking === null
     ? { explanation: checkMessages.allowsOnly({ rule, nodes }), nextStep: checkMessages.checkMigrationStep() }
     : {
-        explanation: checkMessages.allowedNodesBlocked({ rule, nodes, blockers: saidAll(blocking) }),
+        explanation: checkMessages.allowedNodesBlocked({ rule, nodes, blockers: formatNames(blocking) }),
         nextStep: checkMessages.allowedNodesBlockedStep(),
       };
 }
@@ -72,9 +72,9 @@ export function singleNodeStrict(snapshot: ClusterSnapshot, { inForce }: RuleAna
         code: 'single-node-strict',
         severity: 'information',
         ...titled(
-          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, snapshot), node: said(node) }),
+          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, snapshot), node: sanitizeName(node) }),
         ),
-        explanation: checkMessages.singleNode({ node: said(node), sids: saidAll(sids) }),
+        explanation: checkMessages.singleNode({ node: sanitizeName(node), sids: formatNames(sids) }),
         nextStep: checkMessages.singleNodeStep(),
         subjects: about({ sids, nodes: [node], ...ruleSubject(rule.id, snapshot) }),
       },

@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../prediction/clusterPicture.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 import { checkMessages } from './checkMessages.ts';
 import { about, type FamilyFindings, titled } from './finding.ts';
-import { saidAll } from './findingText.ts';
+import { formatNames } from './findingText.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
@@ -30,10 +30,10 @@ export function unmanagedGuests(snapshot: ClusterSnapshot): FamilyFindings {
         severity: 'information',
         ...titled(
           count === 1
-            ? checkMessages.unmanagedGuestTitle.message({ sid: saidAll(sids) })
+            ? checkMessages.unmanagedGuestTitle.message({ sid: formatNames(sids) })
             : checkMessages.unmanagedGuestsTitle.message({ count }),
         ),
-        explanation: checkMessages.unmanagedGuests({ sids: saidAll(sids), count }),
+        explanation: checkMessages.unmanagedGuests({ sids: formatNames(sids), count }),
         nextStep: checkMessages.unmanagedGuestsStep(),
         subjects: about({
           sids,

@@ -1,5 +1,5 @@
 import type { HaRule } from '../../contract/model/placement.ts';
-import { said } from '../checks/findingText.ts';
+import { sanitizeName } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
 import { failbackCaveats } from './reportedFailback.ts';
@@ -27,5 +27,5 @@ export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
 
 /** Returns the caveat for a negative node affinity rule. */
 export function weighingUnknown({ name }: HaRule): string {
-  return missingDataMessages.avoidanceUnsupported({ rule: said(name) });
+  return missingDataMessages.avoidanceUnsupported({ rule: sanitizeName(name) });
 }

@@ -2,7 +2,7 @@ import type { Section } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
-import { said } from '../checks/findingText.ts';
+import { sanitizeName } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { whyNotRead } from '../checks/notChecked.ts';
 import { nodeChoiceCaveats } from './choiceDoubts.ts';
@@ -69,7 +69,7 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
   const odd = nodes.filter(({ haState }) => haState !== null && !nodeStates.has(haState));
   add(
     resources.length > 0 && odd.length > 0,
-    missingDataMessages.nodeHaStateUnrecognized({ nodes: odd.map(({ name }) => said(name)).join(', ') }),
+    missingDataMessages.nodeHaStateUnrecognized({ nodes: odd.map(({ name }) => sanitizeName(name)).join(', ') }),
   );
   unknowns.push(...strayResources(snapshot));
   add(

@@ -17,13 +17,13 @@ export function moveThere(
 ): ResourceOutcome {
   const { can, why, notes } = ties.move(outcome.sid, to);
   if (can === true) return { ...outcome, to, why: sentences(outcome.why, notes) };
-  const said = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
+  const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: why,
   });
   return can === null
-    ? { ...outcome, fate: 'unknown', to, why: said }
-    : { ...outcome, fate: blocked, to: null, why: said };
+    ? { ...outcome, fate: 'unknown', to, why: reason }
+    : { ...outcome, fate: blocked, to: null, why: reason };
 }
 
 /** Appends notes to a reason. Returns `null` if both are empty. */

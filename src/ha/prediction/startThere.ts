@@ -33,7 +33,7 @@ function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, 
     const { can, why, notes } = ties.start(sid, to);
     if (can === true) return { ...outcome, to, why: sentences(before, notes) };
     const isUncertain = can === null;
-    const said = joinSentences(
+    const reason = joinSentences(
       before,
       (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
         node: to,
@@ -41,18 +41,18 @@ function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, 
       }),
     );
     const record = round.records[sid];
-    if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: said };
+    if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: reason };
     if (round.reported.relocationsUnreported.has(sid))
       return {
         ...outcome,
         to,
         fate: 'unknown',
-        why: joinSentences(said, predictionMessages.relocationLimitMissing()),
+        why: joinSentences(reason, predictionMessages.relocationLimitMissing()),
       };
     failed.push(to);
     round.set(sid, { ...record, failed_nodes: [...failed] });
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
-    if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: said };
+    if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
     before = predictionMessages.firstStartFails({ node: to, reason: why });
     to = next;

@@ -1,4 +1,4 @@
-import { saidAll } from '../checks/findingText.ts';
+import { formatNames } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
 
@@ -16,7 +16,7 @@ export function strayResources({
   return [
     missingDataMessages.resourcesOnUnknownNodes({
       count: places.length,
-      nodes: saidAll([...new Set(places)]),
+      nodes: formatNames([...new Set(places)]),
     }),
   ];
 }

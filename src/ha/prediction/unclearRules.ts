@@ -1,6 +1,6 @@
 import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
-import { said } from '../checks/findingText.ts';
+import { sanitizeName } from '../checks/findingText.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
 import type { ClusterSnapshot } from './clusterPicture.ts';
@@ -52,9 +52,9 @@ export function tiedTo(sids: Iterable<string>, rules: readonly AffinityRule[]): 
 
 function whyGroup(group: HaGroup): string[] {
   const why = whyPriorities(checkMessages.groupLabel, group);
-  if (group.nodes.length === 0) why.push(missingDataMessages.groupNodesMissing({ group: said(group.name) }));
+  if (group.nodes.length === 0) why.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
   if (group.restricted === null)
-    why.push(missingDataMessages.groupRestrictedMissing({ group: said(group.name) }));
+    why.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
   return why;
 }
 
@@ -63,14 +63,14 @@ function whyRule(rule: HaRule): string[] {
   const why = whyPriorities(checkMessages.ruleLabel, rule);
   // Proxmox allows no rule without resources and no node affinity rule without nodes.
   if (kind !== 'unknown' && rule.resources.length === 0)
-    why.push(missingDataMessages.ruleResourcesMissing({ rule: said(name) }));
+    why.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
   if (kind === 'nodeAffinity' && rule.nodes.length === 0)
-    why.push(missingDataMessages.ruleNodesMissing({ rule: said(name) }));
-  if (disabled === null) why.push(missingDataMessages.ruleDisabledMissing({ rule: said(name) }));
+    why.push(missingDataMessages.ruleNodesMissing({ rule: sanitizeName(name) }));
+  if (disabled === null) why.push(missingDataMessages.ruleDisabledMissing({ rule: sanitizeName(name) }));
   if (kind === 'unknown' || affinity === 'unknown')
-    why.push(missingDataMessages.ruleTypeUnsupported({ rule: said(name) }));
+    why.push(missingDataMessages.ruleTypeUnsupported({ rule: sanitizeName(name) }));
   else if (kind === 'nodeAffinity' && strict === null)
-    why.push(missingDataMessages.ruleStrictMissing({ rule: said(name) }));
+    why.push(missingDataMessages.ruleStrictMissing({ rule: sanitizeName(name) }));
   return why;
 }
 
@@ -78,7 +78,7 @@ function whyPriorities(label: typeof checkMessages.ruleLabel, { name, nodes }: H
   return nodes
     .filter(({ priority }) => !isReadable(priority))
     .map((node) =>
-      missingDataMessages.invalidPriority({ rule: label({ name: said(name) }), node: said(node.name) }),
+      missingDataMessages.invalidPriority({ rule: label({ name: sanitizeName(name) }), node: sanitizeName(node.name) }),
     );
 }
 

@@ -33,7 +33,7 @@ export interface PlacementVerdict {
 }
 
 /** Further reasons are only counted. */
-const clausesSaid = 2;
+const maxListedReasons = 2;
 
 /** Reduces the results of a check to a verdict. Blockers take precedence over missing information. */
 export function toVerdict({ against, unknown, notes }: Reasons): PlacementVerdict {
@@ -43,9 +43,9 @@ export function toVerdict({ against, unknown, notes }: Reasons): PlacementVerdic
 }
 
 function joined(clauses: readonly string[]): string {
-  const more = clauses.length - clausesSaid;
+  const more = clauses.length - maxListedReasons;
   return joinSentences(
-    ...clauses.slice(0, clausesSaid),
+    ...clauses.slice(0, maxListedReasons),
     more > 0 ? localResourceMessages.moreReasons({ count: more }) : null,
   );
 }

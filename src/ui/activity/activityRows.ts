@@ -93,14 +93,14 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       const { state: itemState, message, upid } = itemStanding(item, snapshot);
       const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
       const name = `${opWord(item.op)} ${itemLabel(item)}`;
-      const said = plainText(message ?? '', 200);
+      const itemMessage = plainText(message ?? '', 200);
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
         label: name.trim(),
-        description: [itemState.label, said].filter((part) => part !== '').join(' · '),
+        description: [itemState.label, itemMessage].filter((part) => part !== '').join(' · '),
         state: itemState,
-        accessibleLabel: `${name.trim()}, ${itemState.label}${said === '' ? '' : `, ${said}`}`,
-        tooltip: said === '' ? itemState.explanation : said,
+        accessibleLabel: `${name.trim()}, ${itemState.label}${itemMessage === '' ? '' : `, ${itemMessage}`}`,
+        tooltip: itemMessage === '' ? itemState.explanation : itemMessage,
         contextValue: 'runItem',
         children: [],
         isOpen: false,

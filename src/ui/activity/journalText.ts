@@ -31,8 +31,8 @@ function entryLines(entry: AuditEntry): string[] {
   const line = [at, `#${entry.seq}`, journalState(entry).label, nameOf(entry.actor), journalDeed(entry)].join(
     '  ',
   );
-  const said = plainText(entry.message ?? '', 300);
-  return said === '' ? [line] : [line, `    ${said}`];
+  const message = plainText(entry.message ?? '', 300);
+  return message === '' ? [line] : [line, `    ${message}`];
 }
 
 /** Formats epoch seconds as "2026-03-01 12:00:00". An invalid time is shown as not reported. */

@@ -86,12 +86,12 @@ function withoutWayTo(alarm: Alarm, id: string): Alarm {
 
 /** Shows the reason for disabled buttons only in the first banner that has it. */
 function reasonsOnce(banners: readonly Banner[]): Banner[] {
-  const said = new Set<ActionButton['off']>();
+  const seenReasons = new Set<ActionButton['off']>();
   return banners.map((banner) => {
     const buttons = banner.buttons.map((button) =>
-      said.has(button.off) ? { ...button, isOffSaid: true } : button,
+      seenReasons.has(button.off) ? { ...button, isReasonShown: true } : button,
     );
-    for (const { off } of buttons) if (off != null) said.add(off);
+    for (const { off } of buttons) if (off != null) seenReasons.add(off);
     return { ...banner, buttons };
   });
 }

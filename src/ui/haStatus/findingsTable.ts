@@ -5,7 +5,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
-import { saidAll } from '../../ha/checks/findingText.ts';
+import { formatNames } from '../../ha/checks/findingText.ts';
 import { findingState } from '../checks/findingWords.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
@@ -98,7 +98,7 @@ export class FindingsTable {
     const { id, title, explanation, nextStep, subjects } = finding;
     const state = findingState(finding);
     const open = this.#link(finding, entry);
-    const about = saidAll([...subjects.sids, ...subjects.rules, ...subjects.groups]);
+    const about = formatNames([...subjects.sids, ...subjects.rules, ...subjects.groups]);
     return {
       id: `${rowPrefix(entry.id)}${id}`,
       tone: state.tone,

@@ -74,7 +74,7 @@ export function guestHaButtons(
     ...verbs.map((verb) => guestButton(verb, id, guest, place, snapshot)),
   ];
   return rejection?.remedy === 'turnOnWrites'
-    ? buttons.map((button) => ({ ...button, isOffSaid: true }))
+    ? buttons.map((button) => ({ ...button, isReasonShown: true }))
     : buttons;
 }
 

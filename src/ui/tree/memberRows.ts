@@ -88,7 +88,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const isListed = place.rowId === id;
   const failover = isListed ? null : failoverOf(model, entry, id);
   const steps = failover === null ? [] : countdownFacts(failover, place.nowMs);
-  const said = isListed
+  const status = isListed
     ? bareNodeWord(node, state)
     : { text: stateText(state, place.nowMs, lost ? 'stopwatch' : 'age'), accessibleText: state.label };
   const lrm =
@@ -102,7 +102,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const quiet = state.tone === 'calm' && state.icon === 'server';
   const facts = quiet
     ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), hasHa, load]
-    : [said, ...steps, isMaster && !lost && !model.isMemory(id) ? treeMessages.master() : null, hasHa];
+    : [status, ...steps, isMaster && !lost && !model.isMemory(id) ? treeMessages.master() : null, hasHa];
   const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
     ticks: !isListed && state.sinceMs !== null,

@@ -26,12 +26,12 @@ export async function command(
   argument: unknown,
   { picks = [], buttons = [], typed = '', line }: Answers = {},
 ): Promise<string[]> {
-  const said: string[] = [];
+  const shownMessages: string[] = [];
   const left = [...picks];
   const tell = (text: unknown, options: unknown, ...offered: readonly unknown[]) => {
     const detail =
       typeof options === 'object' && options !== null && 'detail' in options ? options.detail : '';
-    said.push(`${text}\n${detail}`);
+    shownMessages.push(`${text}\n${detail}`);
     return [options, ...offered].find((button) => buttons.some((wanted) => wanted === button));
   };
   const pick = (items: unknown, options: unknown) => {
@@ -56,7 +56,7 @@ export async function command(
   wrap('showInputBox', (options) => line ?? (options as vscode.InputBoxOptions).value);
   await typing(typed, run);
   assert.deepEqual(left, [], 'every expected quick pick was shown');
-  return said;
+  return shownMessages;
 }
 
 /** Returns the texts that commands type into new terminals while `body` runs. */

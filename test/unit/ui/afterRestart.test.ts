@@ -16,14 +16,14 @@ import { openModel } from './support.ts';
 
 describe('a node that went offline before monitoring started', () => {
   const facts = { resources: 2, clockOffsetMs: 0 };
-  const said = (lastOnlineMs: number | null): string => {
+  const stateLabel = (lastOnlineMs: number | null): string => {
     const node = buildLostNode('pve3', builtAtMs - 1_000, { lastOnlineMs });
     return stateText(nodeState(node, facts), builtAtMs, 'stopwatch');
   };
 
   it('shows a minimum duration', () => {
-    assert.equal(said(null), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
-    assert.equal(said(builtAtMs - 600_000), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
+    assert.equal(stateLabel(null), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
+    assert.equal(stateLabel(builtAtMs - 600_000), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
     const empty = nodeState(buildLostNode('pve3', builtAtMs, { lastOnlineMs: null }), {
       ...facts,
       resources: 0,
@@ -36,7 +36,7 @@ describe('a node that went offline before monitoring started', () => {
   });
 
   it('shows the exact duration if it was online shortly before', () => {
-    assert.equal(said(builtAtMs - 6_000), nodeStateMessages.offlineWithAge({ age: '1s' }));
+    assert.equal(stateLabel(builtAtMs - 6_000), nodeStateMessages.offlineWithAge({ age: '1s' }));
   });
 });
 

@@ -4,7 +4,7 @@ import type { TableRow } from '../../../src/contract/panels.ts';
 import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
-import { saidAll } from '../../../src/ha/checks/findingText.ts';
+import { formatNames } from '../../../src/ha/checks/findingText.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../../src/ui/haStatus/haTableMessages.ts';
 import {
@@ -168,7 +168,7 @@ describe('findings on the HA status page', () => {
       checkMessages.outsideStrictNodesTitle({ sid: 'vm:101', node: 'pve1' }),
       haDocumentMessages.severityWarning(),
       checkMessages.checkMigrationStep(),
-      saidAll(['vm:101', 'db']),
+      formatNames(['vm:101', 'db']),
     ]);
     assert.deepEqual(first.open, { kind: 'open', id: 'guest:demo.prod/101' });
     const [missing] = rows.filter(({ id }) => id.includes('unknown-guest'));

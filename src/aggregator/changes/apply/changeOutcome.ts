@@ -57,15 +57,15 @@ export function changeEnd({ inForce, waiting, missing }: SettingsEnd, rejection:
     inForce.length === 0 ? '' : applyResultMessages.changed({ keys: inForce.join(', ') }),
     waiting.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: waiting.join(', ') }),
   ];
-  const said = rejection === null ? 'well' : 'error';
+  const reported = rejection === null ? 'well' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
-    return waiting.length === 0 ? endWith('all', said, message, null) : endWith('waiting', said, message);
+    return waiting.length === 0 ? endWith('all', reported, message, null) : endWith('waiting', reported, message);
   }
   if (inForce.length + waiting.length === 0)
     return endWith(
       'none',
-      said,
+      reported,
       rejection === null
         ? applyResultMessages.changeNotVisible({ keys: missing.join(', ') })
         : applyResultMessages.updateFailed({ error: rejection }),
@@ -73,5 +73,5 @@ export function changeEnd({ inForce, waiting, missing }: SettingsEnd, rejection:
   const message = [...parts, applyResultMessages.notChanged({ keys: missing.join(', ') })]
     .filter((part) => part !== '')
     .join(' ');
-  return endWith('part', said, message + error);
+  return endWith('part', reported, message + error);
 }

@@ -16,7 +16,7 @@ const nextSteps: readonly (readonly [RegExp, string])[] = [
 
 /** Quotes a Proxmox error as a sentence, followed by advice if there is any. */
 export function proxmoxSays(error: string): string {
-  const said = changeServiceMessages.proxmoxError({ error: error.replace(/(?<![.!\s])[.!\s]+$/, '') });
+  const quoted = changeServiceMessages.proxmoxError({ error: error.replace(/(?<![.!\s])[.!\s]+$/, '') });
   const step = nextSteps.find(([form]) => form.test(error))?.[1];
-  return step === undefined ? said : `${said} ${step}`;
+  return step === undefined ? quoted : `${quoted} ${step}`;
 }

@@ -47,9 +47,9 @@ async function callSimulator(
     signal: AbortSignal.timeout(callDeadlineMs),
     redirect: 'error',
   });
-  const said: unknown = await reply.json().catch(() => null);
-  if (reply.ok) return said;
-  const errorBody = errorBodySchema.safeParse(said);
+  const responseBody: unknown = await reply.json().catch(() => null);
+  if (reply.ok) return responseBody;
+  const errorBody = errorBodySchema.safeParse(responseBody);
   throw new OperatorError(
     errorBody.success
       ? demoCommandMessages.rejected({ reason: plainText(errorBody.data.error, 200) })

@@ -25,6 +25,6 @@ export async function refreshAll(services: Services): Promise<void> {
       }),
     ),
   );
-  const said = failures.filter((failure) => failure !== null);
-  if (said.length > 0) throw new OperatorError(said.join(' '));
+  const errors = failures.filter((failure) => failure !== null);
+  if (errors.length > 0) throw new OperatorError(errors.join(' '));
 }

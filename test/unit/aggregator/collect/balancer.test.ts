@@ -21,20 +21,20 @@ function seenBy(node: string, quorate: 0 | 1): Lists {
 /** Polls one address that rotates through these responses, and returns the cluster state after each round. */
 async function inTurn(responses: readonly Lists[], rounds: number) {
   const cluster = new CollectedCluster(new FakeProxmox());
-  const said: string[] = [];
+  const states: string[] = [];
   for (let round = 0; round < rounds; round += 1) {
     cluster.proxmox.lists = responses[round % responses.length] ?? healthyLists();
     await cluster.round();
     const { quorum, freshness } = cluster.cluster;
-    said.push(`${quorum.state}${freshness.error === null ? '' : ' failing'}`);
+    states.push(`${quorum.state}${freshness.error === null ? '' : ' failing'}`);
   }
-  return { cluster, said };
+  return { cluster, said: states };
 }
 
 describe('a load balancer in front of a cluster', () => {
   it('reports both sides of a partition as a stable split', async () => {
-    const { cluster, said } = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 8);
-    assert.deepEqual(said, ['quorate', ...new Array<string>(7).fill('split')]);
+    const { cluster, said: states } = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 8);
+    assert.deepEqual(states, ['quorate', ...new Array<string>(7).fill('split')]);
     assert.deepEqual(cluster.cluster.quorum.views.map(({ node, quorate }) => `${node} ${quorate}`).sort(), [
       'n1 true',
       'n3 false',
@@ -43,8 +43,8 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports no split while the nodes agree, or once they agree again', async () => {
-    const { said } = await inTurn([seenBy('n1', 1), seenBy('n2', 1)], 6);
-    assert.deepEqual(new Set(said), new Set(['quorate']));
+    const { said: states } = await inTurn([seenBy('n1', 1), seenBy('n2', 1)], 6);
+    assert.deepEqual(new Set(states), new Set(['quorate']));
     const healed = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 4);
     for (const lists of Array.from({ length: 16 }, () => seenBy('n1', 1))) {
       healed.cluster.proxmox.lists = lists;
@@ -54,8 +54,8 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports a persistent failure that names both clusters behind it', async () => {
-    const { cluster, said } = await inTurn([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
-    assert.deepEqual(new Set(said.slice(3)), new Set(['quorate failing']));
+    const { cluster, said: states } = await inTurn([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
+    assert.deepEqual(new Set(states.slice(3)), new Set(['quorate failing']));
     assert.match(
       cluster.cluster.freshness.error?.message ?? '',
       messagePattern(collectMessages.alternatingClusters, {
@@ -76,8 +76,8 @@ describe('a load balancer in front of a cluster', () => {
       for (const row of rowsOf(lists['/cluster/resources'])) if (row.type === 'qemu') row.name = name;
       return lists;
     };
-    const { cluster, said } = await inTurn([site('till-north'), site('till-south')], 8);
-    assert.deepEqual(new Set(said.slice(2)), new Set(['quorate failing']));
+    const { cluster, said: states } = await inTurn([site('till-north'), site('till-south')], 8);
+    assert.deepEqual(new Set(states.slice(2)), new Set(['quorate failing']));
     assert.equal(cluster.cluster.freshness.error?.message, collectMessages.alternatingGuests());
     // Five minutes of identical responses.
     cluster.proxmox.lists = site('till-south');

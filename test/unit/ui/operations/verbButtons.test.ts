@@ -132,7 +132,7 @@ describe('the buttons of a guest', () => {
     );
     assert.deepEqual(ha(snapshot(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
     const [quiet] = guestHaButtons(guest.id, guest, undefined, cluster, snapshot({ writes_enabled: false }));
-    assert.deepEqual([quiet?.off, quiet?.isOffSaid], [readOnly, true]);
+    assert.deepEqual([quiet?.off, quiet?.isReasonShown], [readOnly, true]);
     const stack = haStackButtons(
       { id: 'cluster:demo.prod', record: cluster },
       snapshot({ writes_enabled: false }),
