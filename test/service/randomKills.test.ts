@@ -47,7 +47,7 @@ interface Part {
 }
 
 /** One request, with its steps in order. */
-interface Scene {
+interface Scenario {
   readonly name: string;
   readonly changeRequest: ChangeRequest;
   readonly parts: readonly Part[];
@@ -195,7 +195,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     const { world, workers } = simulator.world.cluster('lab');
     const wrong: string[] = [];
     let vmid = 3_000;
-    const scene = async (name: string, parts: readonly (readonly [string, Sent])[]): Promise<Scene> => {
+    const scenario = async (name: string, parts: readonly (readonly [string, Sent])[]): Promise<Scenario> => {
       const own = parts.map(([, one]) => {
         vmid += 1;
         return { vmid, sent: one };
@@ -210,7 +210,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
-    const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scene => {
+    const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scenario => {
       vmid += 1;
       const guest = putGuest(world, { vmid, type, node: 'pve1', storage: 'local-zfs', status: 'stopped' });
       const names = verb === 'backup' ? ['nas', 'local'] : [`first-${vmid}`, `second-${vmid}`];
@@ -245,15 +245,15 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       );
       const kind = seed % 4;
       const { name, changeRequest, parts, maxTasks } = await (kind === 0
-        ? scene('a drain', drain)
+        ? scenario('a drain', drain)
         : kind === 1
-          ? scene(guarded[0], [guarded])
+          ? scenario(guarded[0], [guarded])
           : kind === 2
             ? twoSteps(
                 random.pick(['backup', 'clone', 'snapshot'] as const),
                 random.pick(['qemu', 'lxc'] as const),
               )
-            : scene(single[0], [single]));
+            : scenario(single[0], [single]));
       // Tasks outlive the process that requested them.
       workers.faults.add({ kind: 'slow', factor: random.between(2, 20) });
       // A dead worker leaves its guest locked and partly changed, which would make the two steps unverifiable.

@@ -10,12 +10,12 @@ import { drainButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
 import { diskStorages } from './guestStorages.ts';
 
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
-export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
+export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
   const { problems } = source.index(entry.id);
   const ids = [...problems].filter((id) => id.startsWith('storage:')).sort(compareNatural);
   return ids.flatMap((id) => {
@@ -85,7 +85,7 @@ function usersText(count: number, unread: number): string[] {
  * not known yet.
  */
 function guestsOn(
-  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   storage: ClusterStorage,
 ): { readonly guests: readonly AlarmGuest[]; readonly unread: number } {
   const guests: AlarmGuest[] = [];
@@ -101,7 +101,7 @@ function guestsOn(
 }
 
 /** Returns alarms for nodes that are out of memory or CPU. */
-export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
+export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].sort(compareNatural).flatMap((id) => {
     const node = source.node(id);

@@ -1,7 +1,7 @@
 import type { Alarm } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { guestAlarms } from './guestAlarms.ts';
 import { nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
@@ -26,7 +26,7 @@ const currentDataRules = [
   stackAlarms,
   voteAlarms,
   riskAlarms,
-] as const satisfies ((scene: ClusterScene) => Alarm[])[];
+] as const satisfies ((input: AlarmContext) => Alarm[])[];
 
 /** Evaluates all alarm rules for a cluster as of `nowMs`. The result is unsorted. */
 export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: number): Alarm[] {
@@ -34,10 +34,10 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const context = source.context(clusterId, nowMs);
   if (entry === undefined || context === undefined) return [];
   const hasLostNodes = source.lostNodes(clusterId).length > 0;
-  const scene: ClusterScene = { source, entry, context, hasLostNodes, nowMs };
+  const input: AlarmContext = { source, entry, context, hasLostNodes, nowMs };
   return [
-    ...quorumAlarms(scene),
-    ...sightAlarms(scene),
-    ...(context.lastKnown === null ? currentDataRules.flatMap((family) => family(scene)) : []),
+    ...quorumAlarms(input),
+    ...sightAlarms(input),
+    ...(context.lastKnown === null ? currentDataRules.flatMap((family) => family(input)) : []),
   ];
 }

@@ -3,7 +3,7 @@ import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
 /** The input of an alarm rule: one cluster at one point in time. */
-export interface ClusterScene {
+export interface AlarmContext {
   readonly source: AlarmSource;
   readonly entry: ClusterEntry;
   readonly context: ClusterContext;

@@ -9,7 +9,7 @@ import { recoverButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { storagesText } from './guestStorages.ts';
@@ -97,26 +97,26 @@ interface Affected extends AlarmGuest {
  * Returns alarms for guests that should be running but are not. Guests with the same problem share an alarm, because
  * a full storage can stop hundreds.
  */
-export function guestAlarms(scene: ClusterScene): Alarm[] {
-  const { source, entry } = scene;
+export function guestAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
   const groups = new Map<GuestTrouble, Affected[]>();
   for (const id of source.index(entry.id).problems) {
     const state = source.health(id)?.state;
-    const trouble = troubleOf(scene, id);
-    const affected = trouble === null || state === undefined ? null : affectedBy(scene, id, state);
+    const trouble = troubleOf(input, id);
+    const affected = trouble === null || state === undefined ? null : affectedBy(input, id, state);
     if (trouble === null || affected === null) continue;
     const known = groups.get(trouble);
     if (known === undefined) groups.set(trouble, [affected]);
     else known.push(affected);
   }
-  return [...groups].map(([trouble, affected]) => groupAlarm(scene, trouble, affected.sort(byNumber)));
+  return [...groups].map(([trouble, affected]) => groupAlarm(input, trouble, affected.sort(byNumber)));
 }
 
 /**
  * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
  * that node's alarm.
  */
-function troubleOf({ source, entry }: ClusterScene, id: string): GuestTrouble | null {
+function troubleOf({ source, entry }: AlarmContext, id: string): GuestTrouble | null {
   const resource = source.resource(id);
   if (resource !== undefined) {
     if (source.isLost(entry.id, resource.node)) return null;
@@ -140,7 +140,7 @@ function troubleOf({ source, entry }: ClusterScene, id: string): GuestTrouble | 
   }
 }
 
-function affectedBy({ source, entry }: ClusterScene, id: string, state: StateView): Affected | null {
+function affectedBy({ source, entry }: AlarmContext, id: string, state: StateView): Affected | null {
   const resource = source.resource(id);
   if (resource !== undefined)
     return {
@@ -157,10 +157,10 @@ function affectedBy({ source, entry }: ClusterScene, id: string, state: StateVie
 }
 
 /** Returns the buttons that get the guests running again. */
-function remedy(scene: ClusterScene, trouble: GuestTrouble, affected: readonly Affected[]): ActionButton[] {
+function remedy(input: AlarmContext, trouble: GuestTrouble, affected: readonly Affected[]): ActionButton[] {
   const ids = affected.map(({ id }) => id);
   const { kind } = trouble;
-  if (kind === 'resourceStuck') return loosening(scene, ids);
+  if (kind === 'resourceStuck') return loosening(input, ids);
   if (kind === 'resourceError') return [recoverButton(ids)];
   if (kind === 'guestOff' && trouble !== off) return [verbButton('start', ids)];
   // A reset would leave the VM paused.
@@ -169,16 +169,16 @@ function remedy(scene: ClusterScene, trouble: GuestTrouble, affected: readonly A
 }
 
 /** Returns a button to edit the rule or group assignment that leaves the guests without an eligible node. */
-function loosening({ source, entry }: ClusterScene, guestIds: readonly string[]): ActionButton[] {
+function loosening({ source, entry }: AlarmContext, guestIds: readonly string[]): ActionButton[] {
   const resources = guestIds.flatMap((id) => source.resource(source.resourceIdOf(id) ?? '') ?? []);
   const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesNaming(sid)]);
   if (rule !== undefined) return [verbButton('change_ha_rule', [rule])];
   return resources.some(({ group }) => group !== null) ? [verbButton('change_ha_resource', guestIds)] : [];
 }
 
-function storageErrorText(scene: ClusterScene, affected: readonly Affected[]): string {
+function storageErrorText(input: AlarmContext, affected: readonly Affected[]): string {
   const storages = storagesText(
-    scene,
+    input,
     affected.map(({ id }) => id),
   );
   const count = affected.length;
@@ -189,8 +189,8 @@ function storageErrorText(scene: ClusterScene, affected: readonly Affected[]): s
   ].join(' ');
 }
 
-function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readonly Affected[]): Alarm {
-  const { entry } = scene;
+function groupAlarm(input: AlarmContext, trouble: GuestTrouble, affected: readonly Affected[]): Alarm {
+  const { entry } = input;
   const [first] = affected;
   const since = affected.flatMap(({ state }) => state.sinceMs ?? []);
   const isOne = affected.length === 1;
@@ -210,7 +210,7 @@ function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readon
     sinceMs: since.length === 0 ? null : Math.min(...since),
     cost:
       trouble.cost === 'down' ? alarmMessages.guestsDown.message({ count: affected.length }) : trouble.cost,
-    meaning: trouble === storageError ? storageErrorText(scene, affected) : (first?.state.explanation ?? ''),
+    meaning: trouble === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     namesGuestInHeadline: true,
@@ -219,7 +219,7 @@ function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readon
       ...(isOne && first !== undefined
         ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
         : []),
-      ...remedy(scene, trouble, affected),
+      ...remedy(input, trouble, affected),
     ],
   });
 }

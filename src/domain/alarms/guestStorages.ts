@@ -2,7 +2,7 @@ import { firstNames } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { storageLabel } from '../text/labels.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 
 /** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
 export function diskStorages({ ties }: Guest): string[] {
@@ -16,7 +16,7 @@ export function diskStorages({ ties }: Guest): string[] {
  * @param tone limits the list to storages with this tone, and omits their states because they have their own alarms.
  */
 export function storagesText(
-  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   guestIds: readonly string[],
   tone?: Tone,
 ): string | null {

@@ -6,7 +6,7 @@ import { restartsElsewhere, wantedWord } from '../states/haResourceStates.ts';
 import { nameText } from '../text/labels.ts';
 import type { AlarmGuest } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { failoverOf } from './failover.ts';
 import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { storagesText } from './guestStorages.ts';
@@ -22,7 +22,7 @@ export interface LostGuests extends LossFacts {
 }
 
 /** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */
-export function lostGuests({ source, entry }: ClusterScene, names: readonly string[]): LostGuests {
+export function lostGuests({ source, entry }: AlarmContext, names: readonly string[]): LostGuests {
   const nodes = names.flatMap((name) => {
     const id = source.nodeId(entry.id, name);
     const [node, loss] = [source.node(id), source.lossOf(id)];

@@ -10,7 +10,7 @@ import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
@@ -19,15 +19,15 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
  * Returns an alarm for each node that is unexpectedly offline. It lasts until the node is back, even after HA has
  * recovered its guests.
  */
-export function nodeAlarms(scene: ClusterScene): Alarm[] {
-  const { source, entry, context } = scene;
+export function nodeAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry, context } = input;
   const alarms = [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
     const loss = source.lossOf(id);
     if (node === undefined || loss === undefined || isNodeLost(node) !== true) return [];
     return isExpected(node, loss) || source.shutdownOf(entry.id, node.name) !== null
       ? []
-      : [lostNode(scene, id, node, loss)];
+      : [lostNode(input, id, node, loss)];
   });
   const [first, ...others] = alarms;
   if (first === undefined || context.quorum.tone !== 'warn') return alarms;
@@ -41,9 +41,9 @@ function isExpected(node: ClusterNode, loss: NodeLoss): boolean {
   return isDeclared(node) && loss.wasDrained;
 }
 
-function lostNode(scene: ClusterScene, id: string, node: ClusterNode, loss: NodeLoss): Alarm {
-  const { source, entry, nowMs } = scene;
-  const lost = lostGuests(scene, [node.name]);
+function lostNode(input: AlarmContext, id: string, node: ClusterNode, loss: NodeLoss): Alarm {
+  const { source, entry, nowMs } = input;
+  const lost = lostGuests(input, [node.name]);
   const { down, unsure, moved } = lost;
   const mayBeOlder = node.lostSinceMs !== null && !isLossMomentKnown(node);
   return clusterAlarm(entry, {

@@ -7,7 +7,7 @@ import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
@@ -16,14 +16,14 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 const maxNames = 3;
 
 /** Returns one alarm for each node whose clean shutdown or reboot keeps guests down. It ends when they run again. */
-export function plannedOutageAlarms(scene: ClusterScene): Alarm[] {
-  const { source, entry } = scene;
+export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
     const mode = source.shutdownOf(entry.id, node?.name ?? null);
     if (node === undefined || mode === null) return [];
     const phase = source.lossOf(id) === undefined ? whileShuttingDown : whileOffline;
-    const { guests, ...details } = phase(scene, id, node, mode);
+    const { guests, ...details } = phase(input, id, node, mode);
     if (guests.length === 0) return [];
     return clusterAlarm(entry, {
       ...details,
@@ -40,7 +40,7 @@ export function plannedOutageAlarms(scene: ClusterScene): Alarm[] {
 type Phase = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
 
 function whileShuttingDown(
-  { source, entry }: ClusterScene,
+  { source, entry }: AlarmContext,
   _id: string,
   node: ClusterNode,
   mode: ShutdownMode,
@@ -72,8 +72,8 @@ function whileShuttingDown(
   };
 }
 
-function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
-  const lost = lostGuests(scene, [node.name]);
+function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
+  const lost = lostGuests(input, [node.name]);
   const { icon, nextStep } = plannedOffline(mode, null);
   const isStranded = lost.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
   const names = firstNames(
@@ -85,11 +85,11 @@ function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: 
     icon,
     what: messages.plannedOffline,
     timedWhat: timedText((age) => messages.plannedOfflineWithAge({ age })),
-    sinceMs: scene.source.health(id)?.state.sinceMs ?? null,
+    sinceMs: input.source.health(id)?.state.sinceMs ?? null,
     meaning:
       mode === 'freeze' && !lost.isWaiting && lost.moved.all === 0
         ? messages.frozenGuests({ count: lost.down.length, names })
-        : lossSentence(lost, scene.nowMs),
+        : lossSentence(lost, input.nowMs),
     nextStep: nextStep ?? '',
     guests: lost.down,
     namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.outcomes !== null,

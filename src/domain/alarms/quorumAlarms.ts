@@ -10,20 +10,20 @@ import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 
 /** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
-export function quorumAlarms(scene: ClusterScene): Alarm[] {
-  if (!scene.context.badQuorumIsCurrent) return [];
-  return [scene.entry.record.quorum.state === 'split' ? splitAlarm(scene) : lossAlarm(scene)];
+export function quorumAlarms(input: AlarmContext): Alarm[] {
+  if (!input.context.badQuorumIsCurrent) return [];
+  return [input.entry.record.quorum.state === 'split' ? splitAlarm(input) : lossAlarm(input)];
 }
 
-function splitAlarm(scene: ClusterScene): Alarm {
-  const { source, entry, context } = scene;
+function splitAlarm(input: AlarmContext): Alarm {
+  const { source, entry, context } = input;
   const side = (isQuorate: boolean): string[] => [
     ...new Set(
       entry.record.quorum.views
@@ -35,7 +35,7 @@ function splitAlarm(scene: ClusterScene): Alarm {
   // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
     context.lastKnown === null ? source.lostNodes(entry.id).filter((node) => !minority.includes(node)) : [];
-  const guests = guestsOn(scene, [...minority, ...missing]);
+  const guests = guestsOn(input, [...minority, ...missing]);
   const common = { ...fieldsFromState(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
@@ -53,22 +53,22 @@ function splitAlarm(scene: ClusterScene): Alarm {
       ...(missing.length === 0
         ? []
         : [messages.alsoUnreachable({ nodes: nodesText(missing), count: missing.length })]),
-      ...resetText(scene, minority),
-      ...recoveryText(scene, [...guardedNodes(scene, minority), ...missing]),
+      ...resetText(input, minority),
+      ...recoveryText(input, [...guardedNodes(input, minority), ...missing]),
     ].join(' '),
     guests,
   });
 }
 
 /** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
-function recoveryText(scene: ClusterScene, nodes: readonly string[]): string[] {
-  if (scene.context.lastKnown !== null) return [];
-  const lost = lostGuests(scene, nodes);
-  return lost.down.length + lost.moved.all === 0 ? [] : [lossSentence(lost, scene.nowMs)];
+function recoveryText(input: AlarmContext, nodes: readonly string[]): string[] {
+  if (input.context.lastKnown !== null) return [];
+  const lost = lostGuests(input, nodes);
+  return lost.down.length + lost.moved.all === 0 ? [] : [lossSentence(lost, input.nowMs)];
 }
 
-function lossAlarm(scene: ClusterScene): Alarm {
-  const { source, entry, context } = scene;
+function lossAlarm(input: AlarmContext): Alarm {
+  const { source, entry, context } = input;
   const { quorum } = entry.record;
   const lost = source.lostNodes(entry.id);
   const online = [...source.index(entry.id).ids.node]
@@ -76,10 +76,10 @@ function lossAlarm(scene: ClusterScene): Alarm {
     .filter((name) => !lost.includes(name));
   const atRisk = [
     ...haGuests(source, entry.id),
-    ...guestsOn(scene, [...lost, ...guardedNodes(scene, online)]),
+    ...guestsOn(input, [...lost, ...guardedNodes(input, online)]),
   ];
   const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
-  const unseenGuests = guestsOn(scene, lost).length;
+  const unseenGuests = guestsOn(input, lost).length;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
@@ -97,7 +97,7 @@ function lossAlarm(scene: ClusterScene): Alarm {
         ? []
         : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
       ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
-      ...resetText(scene, online),
+      ...resetText(input, online),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
@@ -122,7 +122,7 @@ function nodesText(names: readonly string[]): string {
 }
 
 /** Returns the guests on these nodes, except for templates and stopped guests. */
-function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): AlarmGuest[] {
+function guestsOn({ source, entry }: AlarmContext, nodes: readonly string[]): AlarmGuest[] {
   const ids = nodes.flatMap((node) => [...source.index(entry.id).guestsOn(node)]);
   return ids
     .flatMap((id) => {
@@ -135,7 +135,7 @@ function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): Al
 }
 
 /** Returns the nodes that will self-fence without quorum: those with an active HA manager or LRM. */
-function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[]): string[] {
+function guardedNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
   const { master } = entry.record;
   return nodes.filter((node) => {
@@ -146,10 +146,10 @@ function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[])
 }
 
 /** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
-function resetText(scene: ClusterScene, nodes: readonly string[]): string[] {
-  if (scene.entry.record.fencing.state === 'disarmed') return [];
-  const guarded = guardedNodes(scene, nodes);
-  const count = guestsOn(scene, guarded).length;
+function resetText(input: AlarmContext, nodes: readonly string[]): string[] {
+  if (input.entry.record.fencing.state === 'disarmed') return [];
+  const guarded = guardedNodes(input, nodes);
+  const count = guestsOn(input, guarded).length;
   return [
     count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(guarded), count }),
   ];
@@ -188,7 +188,7 @@ function wakeButton(ids: readonly string[]): ActionButton {
 }
 
 /** Returns the HA resources that should be running. Without quorum, their nodes self-fence and HA cannot recover them. */
-function haGuests(source: ClusterScene['source'], clusterId: string): AlarmGuest[] {
+function haGuests(source: AlarmContext['source'], clusterId: string): AlarmGuest[] {
   return [...source.index(clusterId).ids.ha].flatMap((id) => {
     const resource = source.resource(id);
     if (resource === undefined || resource.vmid === null || !restartsElsewhere(resource)) return [];
@@ -197,7 +197,7 @@ function haGuests(source: ClusterScene['source'], clusterId: string): AlarmGuest
 }
 
 /** Returns alarms for votes that are missing while the cluster still has quorum. */
-export function voteAlarms({ entry, context, hasLostNodes }: ClusterScene): Alarm[] {
+export function voteAlarms({ entry, context, hasLostNodes }: AlarmContext): Alarm[] {
   const { quorum, device } = context;
   const { margin, state, votes, expectedVotes } = entry.record.quorum;
   const alarms: Alarm[] = [];

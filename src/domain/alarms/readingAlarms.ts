@@ -12,7 +12,7 @@ import { explainFleetError } from '../text/errorText.ts';
 import { type Alarm, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { haSummaryRoute, refreshButton } from './bannerParts.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 
 /** How long the first request may take before the server counts as unresponsive. */
@@ -30,27 +30,27 @@ const wasWords = {
 } as const;
 
 /** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
-export function sightAlarms(scene: ClusterScene): Alarm[] {
-  const { lastKnown, badQuorumIsCurrent } = scene.context;
-  const { record, connection } = scene.entry;
+export function sightAlarms(input: AlarmContext): Alarm[] {
+  const { lastKnown, badQuorumIsCurrent } = input.context;
+  const { record, connection } = input.entry;
   // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
-  const broken = brokenBy(connection, scene.nowMs);
-  if (broken !== null) return [outOfSight(scene, broken, true)];
+  const broken = brokenBy(connection, input.nowMs);
+  if (broken !== null) return [outOfSight(input, broken, true)];
   if (lastKnown === null || lastKnown === 'noQuorum' || badQuorumIsCurrent) return [];
-  if (lastKnown === 'quorumUnknown') return [quorumUnknown(scene)];
+  if (lastKnown === 'quorumUnknown') return [quorumUnknown(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
-  return isFirstRead ? [] : [outOfSight(scene, error, false)];
+  return isFirstRead ? [] : [outOfSight(input, error, false)];
 }
 
 /** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
-function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: boolean): Alarm {
-  const { entry, context, nowMs } = scene;
+function outOfSight(input: AlarmContext, error: FleetError | null, isServers: boolean): Alarm {
+  const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const shown = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
-  const common = { cost: unseenGuests(scene) ?? wasWords[record.quorum.state] };
+  const common = { cost: unseenGuests(input) ?? wasWords[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -58,7 +58,7 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
       tone: 'fail',
       icon: freshness.icon,
       what: messages.noData,
-      sinceMs: readAtMs ?? failedSinceMs(scene),
+      sinceMs: readAtMs ?? failedSinceMs(input),
       meaning: `${messages.noDataExplanation()} ${shown}`.trimEnd(),
       nextStep: freshness.nextStep ?? '',
       actions: [testButton(connection)],
@@ -73,7 +73,7 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
     icon: state.icon,
     what: isRejected ? labelMessage(state) : messages.unreachable,
     ...(isRejected ? { timedWhat: defaultTimedText(state.label) } : {}),
-    sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(scene)),
+    sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(input)),
     meaning: [isServers || isRejected ? '' : silenceText(record), what, why ?? '', shown]
       .filter((part) => part !== '')
       .join(' '),
@@ -83,33 +83,33 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
 }
 
 /** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
-function silenceText({ endpoints }: ClusterScene['entry']['record']): string {
+function silenceText({ endpoints }: AlarmContext['entry']['record']): string {
   const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
   return isAll ? messages.allAddressesFail({ count: endpoints.length }) : '';
 }
 
-function quorumUnknown(scene: ClusterScene): Alarm {
-  const { quorum } = scene.context;
-  return clusterAlarm(scene.entry, {
+function quorumUnknown(input: AlarmContext): Alarm {
+  const { quorum } = input.context;
+  return clusterAlarm(input.entry, {
     kind: 'unreachable',
     tone: 'fail',
     icon: 'question',
     what: messages.quorumUnknown,
-    sinceMs: failedSinceMs(scene),
-    cost: unseenGuests(scene),
+    sinceMs: failedSinceMs(input),
+    cost: unseenGuests(input),
     meaning: quorum.explanation,
     nextStep: quorum.nextStep ?? '',
-    actions: [testButton(scene.entry.connection)],
+    actions: [testButton(input.entry.connection)],
   });
 }
 
-function unseenGuests({ source, entry }: ClusterScene): Message | null {
+function unseenGuests({ source, entry }: AlarmContext): Message | null {
   const guests = source.index(entry.id).tallies.guest.total;
   return guests === 0 ? null : messages.guestsUnknown.message({ count: guests });
 }
 
 /** Returns when the lists that report quorum started to fail, on the local clock. */
-function failedSinceMs({ source, entry }: ClusterScene): number | null {
+function failedSinceMs({ source, entry }: AlarmContext): number | null {
   const { freshness, sections } = entry.record;
   const errors = [freshness.error, sections.status.error, sections.haStatus.error];
   const times = errors.flatMap((error) => error?.sinceMs ?? []);
@@ -135,7 +135,7 @@ function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): Fl
 const haLists = ['status', 'haStatus', 'haResources'] as const;
 
 /** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
-export function partAlarms({ source, entry, hasLostNodes, nowMs }: ClusterScene): Alarm[] {
+export function partAlarms({ source, entry, hasLostNodes, nowMs }: AlarmContext): Alarm[] {
   const { record, connection } = entry;
   const serverMs = nowMs - source.clockOffsetMs(connection.id);
   const unread = haLists.flatMap((name) => {

@@ -7,7 +7,7 @@ import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { resourceNames } from './guestNames.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 
@@ -15,11 +15,11 @@ import { haAlarmMessages } from './haAlarmMessages.ts';
  * Returns alarms for risks: violated or ignored rules, configuration findings, and an inability to tolerate a node
  * failure.
  */
-export function riskAlarms(scene: ClusterScene): Alarm[] {
-  return [...ruleAlarms(scene), ...findingAlarms(scene), ...spareAlarms(scene)];
+export function riskAlarms(input: AlarmContext): Alarm[] {
+  return [...ruleAlarms(input), ...findingAlarms(input), ...spareAlarms(input)];
 }
 
-function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
+function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
   const rules = [...source.index(entry.id).problems].filter((id) => id.startsWith('rule:'));
   return rules.sort(compareNatural).flatMap((id) => {
     const rule = source.rule(id);
@@ -53,7 +53,7 @@ function ruleImpact([first, ...others]: readonly AlarmGuest[]): StateLabel | nul
     : haAlarmMessages.ruleAffectsGuests.message({ count: others.length + 1 });
 }
 
-function guestOf({ source, entry }: Pick<ClusterScene, 'source' | 'entry'>, sid: string): AlarmGuest {
+function guestOf({ source, entry }: Pick<AlarmContext, 'source' | 'entry'>, sid: string): AlarmGuest {
   const resource = source.resource(source.resourceId(entry.id, sid));
   const vmid = Number(sid.slice(sid.indexOf(':') + 1));
   return {
@@ -65,7 +65,7 @@ function guestOf({ source, entry }: Pick<ClusterScene, 'source' | 'entry'>, sid:
 /** Findings that other alarms already cover. */
 const alarmedElsewhere: ReadonlySet<FindingCode> = new Set(['disarmed-long', 'unknown-guest', 'not-checked']);
 
-function findingAlarms({ source, entry }: ClusterScene): Alarm[] {
+function findingAlarms({ source, entry }: AlarmContext): Alarm[] {
   const { problems } = source.index(entry.id);
   const scope = entry.id.slice('cluster:'.length);
   const isReported = ({ code, severity, subjects }: Finding): boolean =>
@@ -92,7 +92,7 @@ function findingAlarms({ source, entry }: ClusterScene): Alarm[] {
 
 /** Returns the button that fixes a finding, if a single operation can. */
 function mending(
-  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   { code, subjects: { sids, rules, groups } }: Finding,
 ): ActionButton[] {
   const last = sids.at(-1);
@@ -118,7 +118,7 @@ function mending(
 const misplaced: ReadonlySet<FindingCode> = new Set(['apart-together', 'together-split', 'not-on-best-node']);
 
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
-function spareAlarms({ source, entry, hasLostNodes }: ClusterScene): Alarm[] {
+function spareAlarms({ source, entry, hasLostNodes }: AlarmContext): Alarm[] {
   const survival = source.survival(entry.id);
   if (survival === undefined || !isProblemTone(survival.tone) || hasLostNodes) return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];

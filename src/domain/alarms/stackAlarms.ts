@@ -12,12 +12,12 @@ import { nameText } from '../text/labels.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** Returns alarms for an HA stack that is not protecting its resources, and for an unhealthy HA master. */
-export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
+export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
   const { fencing, master } = context;
   const alarms: Alarm[] = [];
   const resources = source.index(entry.id).tallies.ha.total;
@@ -66,7 +66,7 @@ function isDisarmed({ record: { fencing } }: ClusterEntry): boolean {
  * Returns alarms for nodes that are online but unhealthy, such as one that is about to self-fence or whose drain is
  * blocked.
  */
-export function memberAlarms({ source, entry }: ClusterScene): Alarm[] {
+export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].flatMap((id) => {
     const node = source.node(id);

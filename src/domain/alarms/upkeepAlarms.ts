@@ -8,7 +8,7 @@ import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import type { ClusterScene } from './clusterScene.ts';
+import type { AlarmContext } from './clusterScene.ts';
 import { namesOf } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
@@ -19,11 +19,11 @@ const renewBeforeMs = 14 * 24 * 3_600_000;
  * Returns alarms for backups that failed or completed with warnings. The latter are only listed, because data was
  * saved.
  */
-export function backupAlarms(scene: ClusterScene): Alarm[] {
-  const { source, entry } = scene;
+export function backupAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
   return (entry.record.failedBackups ?? []).map((backup) => {
     const { node, vmid, endMs, status, hasFailed, upid } = backup;
-    const guests = unsavedGuests(scene, backup);
+    const guests = unsavedGuests(input, backup);
     const [guest] = guests;
     const subject =
       vmid === null
@@ -64,9 +64,9 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
 }
 
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */
-function unsavedGuests(scene: ClusterScene, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
+function unsavedGuests(input: AlarmContext, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
   if (vmid === null && !hasFailed) return [];
-  return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(scene, { vmid: failed.vmid, node }));
+  return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(input, { vmid: failed.vmid, node }));
 }
 
 function backupCost({ vmid, guests, mayBeFewer }: FailedBackup, count: number): Message | null {
@@ -85,7 +85,7 @@ function whatIsUnsaved({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, co
  * Returns one alarm per target node of failing replication jobs. Offline targets are skipped, because they have their
  * own alarm.
  */
-export function replicationAlarms({ source, entry, nowMs }: ClusterScene): Alarm[] {
+export function replicationAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const byTarget = new Map<string, FailedReplication[]>();
   for (const job of entry.record.failedReplications ?? [])
     if (!source.isLost(entry.id, job.target))
@@ -120,7 +120,7 @@ export function replicationAlarms({ source, entry, nowMs }: ClusterScene): Alarm
 
 /** Returns the guest of a job, or all guests on its node if the job covers several. */
 function guestsOf(
-  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   { vmid, node }: Pick<FailedBackup, 'vmid' | 'node'>,
 ): AlarmGuest[] {
   const ids = vmid === null ? [...source.index(entry.id).guestsOn(node)] : [source.guestId(entry.id, vmid)];
@@ -131,7 +131,7 @@ function guestsOf(
 }
 
 /** Returns the alarm for a certificate that has expired or is about to. */
-export function certificateAlarms({ source, entry, nowMs }: ClusterScene): Alarm[] {
+export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const { certificateEndMs, certificateNode, quorum } = entry.record;
   if (certificateEndMs === null) return [];
   const leftMs = source.toConsoleTime(entry.connection.id, certificateEndMs) - nowMs;

@@ -4,7 +4,7 @@ import type { WritingClient } from './writingClient.ts';
 /** A recorded verb by its name, or what happened in between. */
 type Step = string | ((pve: WritingClient) => unknown);
 
-interface Scene {
+interface Sequence {
   /** Guests that are other than usual. */
   readonly guests?: Readonly<Record<number, Partial<GuestSpec>>>;
   readonly steps: readonly Step[];
@@ -45,7 +45,7 @@ const raw302: readonly Step[] = [
 const managed = { node: 'pve2', status: 'running', ha: { state: 'started', comment: 'app' } } as const;
 
 /** The recorded verbs in the order in which they make sense, and what was done between them. */
-export const verbScenes: Readonly<Record<string, Scene>> = {
+export const verbScenes: Readonly<Record<string, Sequence>> = {
   'a machine is started, reset, paused and put to disk': {
     steps: [
       deaf,

@@ -11,7 +11,7 @@ import { querySimulator, commandSimulator, demoConnectionId } from './simulatorA
 
 /** The Run Scenario command of the demo. */
 
-const sceneSchema = z.object({
+const scenarioStatusSchema = z.object({
   scenarios: z.array(
     z.object({ id: z.string(), title: z.string(), description: z.string(), clusters: z.array(z.string()) }),
   ),
@@ -24,15 +24,15 @@ const sceneSchema = z.object({
     })
     .nullable(),
 });
-type Scene = z.infer<typeof sceneSchema>;
+type ScenarioStatus = z.infer<typeof scenarioStatusSchema>;
 
 const pollIntervalMs = 1_000;
 
 /** Runs a scripted scenario on a simulated cluster and narrates it in a progress notification. */
 export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
-  const read = async (): Promise<Scene> => {
-    const parsed = sceneSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
+  const read = async (): Promise<ScenarioStatus> => {
+    const parsed = scenarioStatusSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
     if (!parsed.success) throw new OperatorError(demoCommandMessages.unexpectedResponse());
     return parsed.data;
   };
@@ -63,23 +63,23 @@ export async function runScenario(services: Services): Promise<void> {
 async function watch(
   services: Services,
   connectionId: string,
-  first: NonNullable<Scene['playing']>,
-  read: () => Promise<Scene>,
+  first: NonNullable<ScenarioStatus['playing']>,
+  read: () => Promise<ScenarioStatus>,
 ): Promise<void> {
   await withProgressNotification(
     demoCommandMessages.scenarioProgress({
       cluster: plainText(demoClusterName(services, connectionId, first.cluster), 60),
     }),
     async (report, cancelled) => {
-      for (let scene: Scene['playing'] = first; scene !== null && !scene.isOver; ) {
-        const narration = scene.said.at(-1)?.text;
+      for (let current: ScenarioStatus['playing'] = first; current !== null && !current.isOver; ) {
+        const narration = current.said.at(-1)?.text;
         if (narration !== undefined) report(plainText(narration, 200));
         await waitForNextPoll(cancelled);
         if (cancelled.isCancellationRequested) {
           await commandSimulator(services, connectionId, '/scenario/stop', {});
           return;
         }
-        scene = (await read()).playing;
+        current = (await read()).playing;
       }
     },
     { cancellable: true },
