@@ -334,7 +334,7 @@ describe('HA status page', function () {
     const scrollTo = (part: number) =>
       scroller.evaluate((element, to) => element.scrollTo(0, element.scrollHeight * to), part);
     /** Returns the VMIDs of the rows that are fully visible below the header. */
-    const inSight = async () =>
+    const visibleVmids = async () =>
       (await shown.page.evaluate(`(() => {
         const scroller = document.querySelector('#resources .scroller').getBoundingClientRect();
         const top = document.querySelector('#resources thead').getBoundingClientRect().bottom;
@@ -345,17 +345,17 @@ describe('HA status page', function () {
     const focused = () => shown.page.evaluate('document.activeElement?.dataset.id ?? null');
     await shown.page.locator('#resources tbody tr[data-id]').first().focus();
     await shown.page.keyboard.press('End');
-    assert.equal((await inSight()).at(-1), 10_099, 'the last row is not cut off');
+    assert.equal((await visibleVmids()).at(-1), 10_099, 'the last row is not cut off');
     assert.equal(await focused(), 'ha:c0.prod/vm:10099');
     await scrollTo(0.5);
     const isMiddle = (vmid: number): boolean => Math.abs(vmid - 5_100) < 50;
-    await waitUntil('the rows there', async () => (await inSight()).filter(isMiddle).length >= 15, 5_000);
+    await waitUntil('the rows there', async () => (await visibleVmids()).filter(isMiddle).length >= 15, 5_000);
     assert.equal(await focused(), null, 'no other row takes the focus');
     await scrollTo(0);
-    await waitUntil('the first rows', async () => (await inSight())[0] === 100, 5_000);
+    await waitUntil('the first rows', async () => (await visibleVmids())[0] === 100, 5_000);
     await shown.page.locator('#resources tbody tr[data-id]').first().focus();
     await shown.page.keyboard.press('PageDown');
-    assert.ok((await inSight()).includes(115));
+    assert.ok((await visibleVmids()).includes(115));
     await shown.page.locator('#resources input.filter').fill('guest-99');
     assert.equal((await rowIds())[0], 'ha:c0.prod/vm:990');
     // Values of hidden columns move below the name, which makes the rows several times taller.
@@ -368,7 +368,7 @@ describe('HA status page', function () {
           .split(':')
           .at(-1),
       );
-      assert.ok((await inSight()).includes(id), `${id} is visible after ${key}`);
+      assert.ok((await visibleVmids()).includes(id), `${id} is visible after ${key}`);
     }
     assert.deepEqual(shown.faults, []);
   });

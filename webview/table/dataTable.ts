@@ -164,7 +164,7 @@ export class DataTable {
     const body = this.#root.querySelector('tbody');
     const columns = this.#model?.columns;
     if (body === null || columns === undefined) return;
-    const { from, to, beforePx, afterPx } = this.#window.inSight();
+    const { from, to, beforePx, afterPx } = this.#window.visibleRange();
     const shown = this.#drawItems(columns, this.#items.slice(from, to), from, isScrolled);
     render(html`${spacer(beforePx, columns.length)}${shown}${spacer(afterPx, columns.length)}`, body);
   }

@@ -7,13 +7,13 @@ export const longAbove = 100;
 const leastRowPx = 27;
 
 /** See the height of `.scroller.long` in `theme.css`. */
-const rowsInSight = Math.ceil(620 / leastRowPx);
+const maxVisibleRows = Math.ceil(620 / leastRowPx);
 
 /** Extra rows to render above and below the viewport, so that scrolling shows no gaps. */
 const spareRows = 8;
 
 /** The rows to render, and the height of the omitted rows before and after them. */
-export interface RowsInSight {
+export interface VisibleRange {
   /** The range of row indexes. `to` is exclusive. */
   readonly from: number;
   readonly to: number;
@@ -41,14 +41,14 @@ export class RowWindow {
   setCount(count: number): void {
     this.#count = count;
     // The browser corrects the scroll position of a shortened table only later.
-    this.#first = this.isOpen ? Math.min(this.#first, count - rowsInSight) : 0;
+    this.#first = this.isOpen ? Math.min(this.#first, count - maxVisibleRows) : 0;
   }
 
-  inSight(): RowsInSight {
+  visibleRange(): VisibleRange {
     const count = this.#count;
     if (!this.isOpen) return { from: 0, to: count, beforePx: 0, afterPx: 0 };
     const from = Math.max(0, this.#first - spareRows);
-    const to = Math.min(count, this.#first + rowsInSight + spareRows);
+    const to = Math.min(count, this.#first + maxVisibleRows + spareRows);
     return { from, to, beforePx: from * this.#rowPx, afterPx: (count - to) * this.#rowPx };
   }
 

@@ -6,7 +6,7 @@ import { ClusterTasks, type ClusterTasksOptions } from './clusterTasks.ts';
 import { compareCluster, type LastReported } from './compare.ts';
 import { pollingEvents } from './compareReading.ts';
 import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
-import { sightOf } from './sight.ts';
+import { completenessOf } from './sight.ts';
 
 export interface ChronicleOptions extends ClusterTasksOptions {
   readonly store: HistoryStore;
@@ -43,7 +43,7 @@ export class ClusterEventRecorder implements Disposable {
   #loading: Promise<void> | null = null;
   /** Whether the next comparison must cover every record. */
   #isDirty = true;
-  #sightKey = '';
+  #completenessKey = '';
   readonly #lastReported: LastReported = new Map();
   #lastGoodMs: number | null = null;
   #lastSeenMs = 0;
@@ -122,10 +122,10 @@ export class ClusterEventRecorder implements Disposable {
     const atMs = freshness.lastAttemptMs;
     if (atMs === null) return;
     const lostNodes = this.#lostNodes();
-    const sightKey = JSON.stringify([sightOf(cluster), ...lostNodes]);
-    const isWhole = this.#isDirty || sightKey !== this.#sightKey;
+    const completenessKey = JSON.stringify([completenessOf(cluster), ...lostNodes]);
+    const isWhole = this.#isDirty || completenessKey !== this.#completenessKey;
     this.#isDirty = false;
-    this.#sightKey = sightKey;
+    this.#completenessKey = completenessKey;
     const moves = [
       ...pollingEvents(lastStates.get('reading'), cluster, this.#lastGoodMs),
       ...compareCluster(lastStates, {

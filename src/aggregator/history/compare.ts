@@ -14,7 +14,7 @@ import {
   observeService,
   observeWanted,
 } from './observe.ts';
-import { type Sight, sightOf, type WatchedList } from './sight.ts';
+import { type Completeness, completenessOf, type WatchedList } from './sight.ts';
 
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
 
@@ -69,7 +69,7 @@ const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
 /** Returns the state changes in a snapshot, in no particular order. */
 export function compareCluster(known: KnownStates, comparison: Comparison): StateChange[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
-  const sight = sightOf(cluster);
+  const completeness = completenessOf(cluster);
   const moves: StateChange[] = [];
   const note = (seen: Observation, isFirst: boolean, listReportedMs: number | null): void => {
     const before = known.get(seen.subject);
@@ -91,22 +91,22 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
   };
 
   // These subjects always exist, so their first observation is not an event.
-  for (const seen of observeCluster(cluster, sight)) note(seen, true, afterMs);
+  for (const seen of observeCluster(cluster, completeness)) note(seen, true, afterMs);
   // The same applies here, because a new node or resource has its own event.
-  for (const node of comparison.records.nodes) note(observeLrm(node, sight), true, afterMs);
-  for (const resource of comparison.records.resources) note(observeWanted(resource, sight), true, afterMs);
-  for (const { list, observations } of listsOf(known, comparison, sight)) {
+  for (const node of comparison.records.nodes) note(observeLrm(node, completeness), true, afterMs);
+  for (const resource of comparison.records.resources) note(observeWanted(resource, completeness), true, afterMs);
+  for (const { list, observations } of listsOf(known, comparison, completeness)) {
     const all = `all:${list}`;
-    if (sight[list] === 'none') {
+    if (completeness[list] === 'none') {
       if (!lastReported.has(all)) lastReported.set(all, afterMs);
       continue;
     }
     const isFirst = !known.has(all);
     // A partial list cannot serve as the baseline.
-    if (isFirst && (!comparison.isWhole || sight[list] !== 'whole')) continue;
+    if (isFirst && (!comparison.isWhole || completeness[list] !== 'whole')) continue;
     const listReportedMs = lastReported.get(all) ?? afterMs;
     for (const seen of observations) note(seen, isFirst, listReportedMs);
-    for (const move of departures(known, comparison, sight, list))
+    for (const move of departures(known, comparison, completeness, list))
       moves.push({ ...move, afterMs: listReportedMs });
     lastReported.delete(all);
     if (isFirst) moves.push(beginning(all, atMs));
@@ -118,10 +118,10 @@ function earliest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? null : Math.min(a, b);
 }
 
-function listsOf(known: KnownStates, { records, lostNodes }: Comparison, sight: Sight): Listed[] {
+function listsOf(known: KnownStates, { records, lostNodes }: Comparison, completeness: Completeness): Listed[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
   return [
-    { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, sight)) },
+    { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, completeness)) },
     { list: 'services', observations: records.resources.map(observeService) },
     {
       list: 'guests',
@@ -133,9 +133,9 @@ function listsOf(known: KnownStates, { records, lostNodes }: Comparison, sight: 
 }
 
 /** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
-function departures(known: KnownStates, comparison: Comparison, sight: Sight, list: WatchedList): StateChange[] {
+function departures(known: KnownStates, comparison: Comparison, completeness: Completeness, list: WatchedList): StateChange[] {
   const { records, isWhole, removed, removedNames, atMs, afterMs } = comparison;
-  if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
+  if (completeness.isQuorate !== true || completeness[list] !== 'whole') return [];
   const existing = isWhole
     ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
     : null;

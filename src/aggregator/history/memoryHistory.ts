@@ -85,7 +85,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
       const known = lastStates.get('reading');
       if (known === undefined) return Promise.resolve(null);
       if (known.state === 'read')
-        lastStates.set('reading', { ...known, seenAtMs: laterSight(known.seenAtMs, atMs) });
+        lastStates.set('reading', { ...known, seenAtMs: laterTimestamp(known.seenAtMs, atMs) });
       return Promise.resolve(lastStates.get('reading') ?? null);
     },
 
@@ -123,7 +123,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
 }
 
 /** Returns the later timestamp. A stored one that is far in the future came from a wrong clock and is replaced. */
-function laterSight(knownMs: number | null, atMs: number): number {
+function laterTimestamp(knownMs: number | null, atMs: number): number {
   return knownMs === null || knownMs > atMs + clockSlackMs ? atMs : Math.max(atMs, knownMs);
 }
 

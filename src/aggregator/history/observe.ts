@@ -5,7 +5,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
-import type { Sight } from './sight.ts';
+import type { Completeness } from './sight.ts';
 
 /** Extracts the state of each timeline subject from the fleet records. */
 
@@ -24,10 +24,10 @@ export interface Observation {
 const plain = { node: null, vmid: null, name: null, detail: null };
 
 /** Observes quorum, the quorum device, the HA master and the arm state. */
-export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
+export function observeCluster(cluster: Cluster, completeness: Completeness): Observation[] {
   const { quorum, master, fencing, sections } = cluster;
-  const statusRead = sight.isQuorate !== null;
-  const haRead = sight.isQuorate === true && sections.haStatus.state === 'read';
+  const statusRead = completeness.isQuorate !== null;
+  const haRead = completeness.isQuorate === true && sections.haStatus.state === 'read';
   const reported = (state: string, mayBelieve: boolean): string =>
     mayBelieve && state !== 'unknown' ? state : '';
   return [
@@ -66,35 +66,35 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
 }
 
 /** Observes a node's membership and HA state. */
-export function observeNode(node: ClusterNode, sight: Sight): Observation {
+export function observeNode(node: ClusterNode, completeness: Completeness): Observation {
   return {
     ...plain,
     subject: `node:${node.name}`,
     kind: 'node',
-    state: nodeState(node, sight),
+    state: nodeState(node, completeness),
     node: node.name,
   };
 }
 
-function nodeState(node: ClusterNode, sight: Sight): string {
+function nodeState(node: ClusterNode, completeness: Completeness): string {
   if (node.online === null) return '';
-  if (sight.isQuorate !== true) return node.online ? 'online' : 'unseen';
+  if (completeness.isQuorate !== true) return node.online ? 'online' : 'unseen';
   if (node.haState === 'fence') return 'fence';
   if (node.haState === 'maintenance') return node.online ? 'maintenance' : 'maintenanceOff';
   return node.online ? 'online' : 'offline';
 }
 
 /** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
-export function observeLrm({ name, lrm }: ClusterNode, sight: Sight): Observation {
-  const isReported = sight.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
+export function observeLrm({ name, lrm }: ClusterNode, completeness: Completeness): Observation {
+  const isReported = completeness.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
   return { ...plain, subject: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
 }
 
 /** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
-export function observeWanted(resource: HaResource, sight: Sight): Observation {
+export function observeWanted(resource: HaResource, completeness: Completeness): Observation {
   const { sid, requestState, vmid, name } = resource;
   const wanted = requestState === 'enabled' ? 'started' : requestState;
-  const state = sight.services === 'whole' ? (wanted ?? '') : '';
+  const state = completeness.services === 'whole' ? (wanted ?? '') : '';
   return { ...plain, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 

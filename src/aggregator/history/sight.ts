@@ -3,33 +3,33 @@ import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 /** Determines which lists in a snapshot are current and complete enough for the timeline. */
 
 /** Whether all rows of a list are current, only some (others were malformed), or none. */
-export type ListSight = 'whole' | 'partial' | 'none';
+export type ListCompleteness = 'whole' | 'partial' | 'none';
 
 /**
  * The completeness of each list. A failed list shows its previous rows, and a node without quorum shows stale HA
  * state. Neither may produce events.
  */
-export interface Sight {
+export interface Completeness {
   /** Whether the responding node has quorum. `null` if it is unknown. */
   readonly isQuorate: boolean | null;
-  readonly nodes: ListSight;
-  readonly guests: ListSight;
-  readonly services: ListSight;
-  readonly rules: ListSight;
-  readonly groups: ListSight;
+  readonly nodes: ListCompleteness;
+  readonly guests: ListCompleteness;
+  readonly services: ListCompleteness;
+  readonly rules: ListCompleteness;
+  readonly groups: ListCompleteness;
 }
 
 /** The lists whose members can be added and removed. */
-export type WatchedList = Exclude<keyof Sight, 'isQuorate'>;
+export type WatchedList = Exclude<keyof Completeness, 'isQuorate'>;
 
 /** Returns the completeness of a cluster's lists. */
-export function sightOf(cluster: Cluster): Sight {
+export function completenessOf(cluster: Cluster): Completeness {
   const isQuorate = quorateOf(cluster);
-  const of = (...names: readonly SectionName[]): ListSight => {
-    const sights = names.map((name) => sectionSight(cluster, name));
-    return sights.includes('none') ? 'none' : sights.includes('partial') ? 'partial' : 'whole';
+  const of = (...names: readonly SectionName[]): ListCompleteness => {
+    const levels = names.map((name) => sectionCompleteness(cluster, name));
+    return levels.includes('none') ? 'none' : levels.includes('partial') ? 'partial' : 'whole';
   };
-  const ifQuorate = (sight: ListSight): ListSight => (isQuorate === true ? sight : 'none');
+  const ifQuorate = (level: ListCompleteness): ListCompleteness => (isQuorate === true ? level : 'none');
   // Before 8.3, only the manager status has the HA state of nodes.
   const { managerStatus, resources } = cluster.sections;
   const managerFails = managerStatus.state === 'failed';
@@ -46,12 +46,12 @@ export function sightOf(cluster: Cluster): Sight {
   };
 }
 
-function withConfiguration(rows: ListSight, configuration: ListSight): ListSight {
+function withConfiguration(rows: ListCompleteness, configuration: ListCompleteness): ListCompleteness {
   return rows === 'whole' && configuration !== 'whole' ? 'partial' : rows;
 }
 
 function quorateOf(cluster: Cluster): boolean | null {
-  if (sectionSight(cluster, 'status') === 'none') return null;
+  if (sectionCompleteness(cluster, 'status') === 'none') return null;
   switch (cluster.quorum.state) {
     case 'quorate':
     case 'standalone':
@@ -65,7 +65,7 @@ function quorateOf(cluster: Cluster): boolean | null {
   }
 }
 
-function sectionSight(cluster: Cluster, name: SectionName): ListSight {
+function sectionCompleteness(cluster: Cluster, name: SectionName): ListCompleteness {
   const { state, droppedRows } = cluster.sections[name];
   if (state === 'never' || state === 'failed' || state === 'unknown') return 'none';
   return droppedRows > 0 ? 'partial' : 'whole';

@@ -6,7 +6,7 @@ import { guestAlarms } from './guestAlarms.ts';
 import { nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
-import { partAlarms, sightAlarms } from './readingAlarms.ts';
+import { partAlarms, connectivityAlarms } from './readingAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { memberAlarms, stackAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
@@ -37,7 +37,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const input: AlarmContext = { source, entry, context, hasLostNodes, nowMs };
   return [
     ...quorumAlarms(input),
-    ...sightAlarms(input),
+    ...connectivityAlarms(input),
     ...(context.lastKnown === null ? currentDataRules.flatMap((family) => family(input)) : []),
   ];
 }

@@ -30,22 +30,22 @@ const wasWords = {
 } as const;
 
 /** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
-export function sightAlarms(input: AlarmContext): Alarm[] {
+export function connectivityAlarms(input: AlarmContext): Alarm[] {
   const { lastKnown, badQuorumIsCurrent } = input.context;
   const { record, connection } = input.entry;
   // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
   const broken = brokenBy(connection, input.nowMs);
-  if (broken !== null) return [outOfSight(input, broken, true)];
+  if (broken !== null) return [unreachableAlarm(input, broken, true)];
   if (lastKnown === null || lastKnown === 'noQuorum' || badQuorumIsCurrent) return [];
   if (lastKnown === 'quorumUnknown') return [quorumUnknown(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
-  return isFirstRead ? [] : [outOfSight(input, error, false)];
+  return isFirstRead ? [] : [unreachableAlarm(input, error, false)];
 }
 
 /** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
-function outOfSight(input: AlarmContext, error: FleetError | null, isServers: boolean): Alarm {
+function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServers: boolean): Alarm {
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;

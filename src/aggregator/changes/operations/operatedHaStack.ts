@@ -10,14 +10,14 @@ export const haStacks: SubjectKind<OperatedHaStack> = {
   permission: 'manage_ha',
   label: () => 'HA',
   async read(api) {
-    const sight = await readHaStatusSnapshot(api);
-    const { arming, disarmMode } = sight;
+    const status = await readHaStatusSnapshot(api);
+    const { arming, disarmMode } = status;
     const state =
       arming === null
         ? haStepMessages.notReported()
         : `${arming}${disarmMode === null ? '' : ` (${disarmMode})`}`;
     return {
-      ...sight,
+      ...status,
       kind: null,
       vmid: null,
       node: null,
