@@ -33,7 +33,7 @@ export function vidsToQuery(
 ): number[] {
   const vids = new Set(wanted.ofKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
   const isDue = interfaceKinds.some(([kind, field, ownerKind]) => {
-    const standing = new Set(
+    const current = new Set(
       actual.all(kind).map((card) => {
         const owner = actual.get(ownerKind, Number(fieldOf(card, field)));
         const id = owner === undefined ? '' : memoryOf(owner)?.id;
@@ -46,7 +46,7 @@ export function vidsToQuery(
     );
     return wanted.ofKind(kind).some((card) => {
       const vlan = wantedVlan(card, wanted);
-      return vlan !== null && !standing.has(`${card.key} ${vlan.vid}`);
+      return vlan !== null && !current.has(`${card.key} ${vlan.vid}`);
     });
   });
   return isDue ? [...vids] : [];

@@ -190,9 +190,9 @@ export class Matching implements MatchResults {
    */
   #guestInterface(wanted: WantedObject): Match {
     const match = this.#record(wanted, kindFacts.guestInterface.by);
-    const standing = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
+    const currentNicId = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
     const card = wanted.fields.vm_interface?.value;
-    return standing === null || (isRef(card) && standing === this.idOf(card.ref)) ? match : missing;
+    return currentNicId === null || (isRef(card) && currentNicId === this.idOf(card.ref)) ? match : missing;
   }
 
   #recordsOf(kind: NetBoxKind, by: readonly string[]): ReadonlyMap<string, ActualObject> {

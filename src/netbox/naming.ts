@@ -38,21 +38,21 @@ export class Naming {
   nameFor(wanted: WantedObject & { readonly kind: NamedKind }, actual: ActualObject | null): GivenName {
     const proxmoxName = wanted.memory?.label ?? wanted.memory?.name ?? '';
     if (actual !== null) {
-      const standing = textOf(actual, 'name');
+      const currentName = textOf(actual, 'name');
       const noted = memoryOf(actual);
       // The template that produced the name is not available in this run.
       if (noted?.label !== undefined && wanted.memory?.label === undefined)
-        return { name: standing, why: null };
+        return { name: currentName, why: null };
       // An object without source info was matched by its name.
       const last = noted?.label ?? noted?.name ?? wanted.memory?.name ?? '';
       const isCalledTheSame = proxmoxName === '' || last === proxmoxName;
       const limit = maxLength[wanted.kind];
       const whole = numbered(wanted.label, 1, limit);
-      const isNumbered = standing.toLowerCase() !== whole.toLowerCase();
+      const isNumbered = currentName.toLowerCase() !== whole.toLowerCase();
       const isFree = isNumbered && !this.#namesBeside(wanted, actual).has(whole.toLowerCase());
-      const isRespelled = standing !== last && isSameName(standing, last);
-      if (isRespelled || !isMadeFrom(standing, last, limit) || (isCalledTheSame && !isFree))
-        return { name: standing, why: null };
+      const isRespelled = currentName !== last && isSameName(currentName, last);
+      if (isRespelled || !isMadeFrom(currentName, last, limit) || (isCalledTheSame && !isFree))
+        return { name: currentName, why: null };
     }
     return this.#freeName(wanted, wanted.label, actual);
   }
@@ -107,15 +107,15 @@ function numbered(name: string, number, limit: number): string {
 }
 
 /** Whether a NetBox VM name corresponds to a guest's name, as `web (2)` does to `web`. */
-export function isNameOfGuest(standing: string, proxmoxName: string): boolean {
-  return isMadeFrom(standing, proxmoxName, maxLength.vm);
+export function isNameOfGuest(currentName: string, proxmoxName: string): boolean {
+  return isMadeFrom(currentName, proxmoxName, maxLength.vm);
 }
 
 /** Whether a NetBox name is the Proxmox name, possibly truncated or numbered. */
-function isMadeFrom(standing: string, proxmoxName: string, limit: number): boolean {
-  const number = Number(/ \((\d{1,4})\)$/.exec(standing)?.[1] ?? 1);
+function isMadeFrom(currentName: string, proxmoxName: string, limit: number): boolean {
+  const number = Number(/ \((\d{1,4})\)$/.exec(currentName)?.[1] ?? 1);
   return (
-    standing.toLowerCase() === numbered(proxmoxName, 1, limit).toLowerCase() ||
-    standing.toLowerCase() === numbered(proxmoxName, number, limit).toLowerCase()
+    currentName.toLowerCase() === numbered(proxmoxName, 1, limit).toLowerCase() ||
+    currentName.toLowerCase() === numbered(proxmoxName, number, limit).toLowerCase()
   );
 }

@@ -118,7 +118,7 @@ describe('intent documents in a real extension host', () => {
   const planNow = async (): Promise<void> => {
     await vscode.commands.executeCommand('proxbox.intent.plan', uri);
     const { plan } = await session();
-    assert.ok(plan, JSON.stringify((await session()).standing()));
+    assert.ok(plan, JSON.stringify((await session()).status()));
   };
 
   it('show errors on the right lines while the user types', async () => {
@@ -223,8 +223,8 @@ describe('intent documents in a real extension host', () => {
     const now = await session();
     await eventually(
       'the plan to be marked',
-      () => (now.standing().kind === 'unreadable' ? true : undefined),
-      () => now.standing(),
+      () => (now.status().kind === 'unreadable' ? true : undefined),
+      () => now.status(),
     );
     assert.ok(now.plan);
     assert.equal(now.blockers()[0]?.code, 'documentErrors');

@@ -119,7 +119,7 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   #isGood({ list }: CacheEntry, answer: Answer): boolean {
-    const { endpoints, standingFailure } = this.#reader;
+    const { endpoints, clusterFailure: standingFailure } = this.#reader;
     return (
       standingFailure === null &&
       !this.#isSilent(list) &&

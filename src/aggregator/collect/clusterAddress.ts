@@ -195,12 +195,12 @@ export class ClusterAddress<Reader extends PveReader> {
   /** Returns the endpoint record for API responses. */
   describe(isPreferred: boolean): ClusterEndpoint {
     const { endpointId, url, tls } = this.slot;
-    const standing = isPreferred ? 'answering' : 'standby';
+    const healthyState = isPreferred ? 'answering' : 'standby';
     return {
       endpointId,
       url,
       node: this.#view?.node ?? null,
-      state: this.#error !== null ? 'failing' : this.#answered ? standing : 'never',
+      state: this.#error !== null ? 'failing' : this.#answered ? healthyState : 'never',
       tls,
       error: this.#error,
     };

@@ -72,7 +72,7 @@ export class PveClusterReader implements ClusterReader {
   /** Lists that have failed without a usable response since the last response to any list. */
   readonly #silent = new Map<PveListName, FleetError>();
   readonly #times: ListTimes;
-  #standing: FleetError | null = null;
+  #clusterFailure: FleetError | null = null;
   /** The last parsed value of each list. */
   readonly #understood: { -readonly [List in PveListName]?: ParsedLists[List] } = {};
   readonly #answers = new Emitter<ListAnswer>();
@@ -90,12 +90,12 @@ export class PveClusterReader implements ClusterReader {
   }
 
   /** The failure that affects the whole cluster rather than one list. Any response clears it. */
-  get standingFailure(): FleetError | null {
-    return this.#standing;
+  get clusterFailure(): FleetError | null {
+    return this.#clusterFailure;
   }
 
   timing(list: PveListName): ListTiming {
-    return this.#times.timing(list, this.#standing);
+    return this.#times.timing(list, this.#clusterFailure);
   }
 
   /** Whether any request is in flight. */
@@ -200,14 +200,14 @@ export class PveClusterReader implements ClusterReader {
     );
     const stands =
       isOfTheAddress(failure) || isUnauthorized || (failure.code !== 'unauthorized' && this.#silent.size > 1);
-    if (stands) this.#standing = failure;
+    if (stands) this.#clusterFailure = failure;
     else if (list !== 'version') void this.read('version');
   }
 
   #noteReply(): void {
     this.#replies += 1;
-    if (this.#standing !== null) this.#times.forgetFailures();
-    this.#standing = null;
+    if (this.#clusterFailure !== null) this.#times.forgetFailures();
+    this.#clusterFailure = null;
     this.#silent.clear();
   }
 

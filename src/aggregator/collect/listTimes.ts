@@ -70,12 +70,12 @@ export class ListTimes {
   }
 
   /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
-  timing(list: PveListName, standing: FleetError | null): ListTiming {
+  timing(list: PveListName, clusterFailure: FleetError | null): ListTiming {
     const sentMs = this.#underWay.get(list);
     const slow = this.#slowFailures.get(list);
     return {
       usualMs: this.#usual.get(list) ?? null,
-      slowFailure: slow ?? [...this.#slowFailures.values()].find((error) => error === standing) ?? null,
+      slowFailure: slow ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
       underWayMs: sentMs === undefined ? null : this.#clock.monotonicMs() - sentMs,
     };
   }

@@ -78,7 +78,7 @@ export class VerifiedReader {
 
   async #isStillAbsent(list: ClusterList, { atMs, source }: Absence): Promise<boolean> {
     const ageMs = this.#clock.monotonicMs() - atMs;
-    if (this.#reader.standingFailure !== null || this.#reader.endpoints.source !== source) return false;
+    if (this.#reader.clusterFailure !== null || this.#reader.endpoints.source !== source) return false;
     if (ageMs < otherModelForMs) return true;
     const other = counterparts[list];
     if (ageMs >= otherModelBesideMs || other === undefined || !(await this.#isBeingRead(other))) return false;

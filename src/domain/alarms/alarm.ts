@@ -16,7 +16,7 @@ export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
  * Whether an alarm describes the cluster's configuration rather than an event. Such alarms never lead a row or the
  * status bar.
  */
-export function isStanding({ kind }: Pick<Alarm, 'kind'>): boolean {
+export function isPersistent({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isPersistent === true;
 }
 

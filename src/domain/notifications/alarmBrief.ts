@@ -1,6 +1,6 @@
 import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import { type Alarm, isRisk, isStanding } from '../alarms/alarm.ts';
+import { type Alarm, isRisk, isPersistent } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { notificationMessages } from './notificationMessages.ts';
@@ -21,7 +21,7 @@ const maxNames = 4;
 export function alarmBrief(model: FleetModel): string {
   const [first, ...others] = model.alarms
     .leading()
-    .filter((alarm) => alarm.acknowledged === null && !isStanding(alarm));
+    .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm));
   if (first === undefined) return '';
   const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
     kind === 'nodeLost' && clusterId === first.clusterId;

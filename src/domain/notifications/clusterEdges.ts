@@ -52,7 +52,7 @@ export class ClusterTransitions {
       }
       const transition = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
       // Quorum in one partition does not count as regained.
-      if (transition === 'quorumRegained' && this.standing('splitView').length > 0) continue;
+      if (transition === 'quorumRegained' && this.active('splitView').length > 0) continue;
       const settledMs = cell.changedMs + transitionRule(transition ?? name).settleMs;
       const reportedMs = transition === null ? undefined : this.#reportedMs.get(transition);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + quietMs);
@@ -64,13 +64,13 @@ export class ClusterTransitions {
   }
 
   /** Returns the active conditions of one kind, whether or not they were reported. */
-  standing(name: TransitionName): DueTransition[] {
+  active(name: TransitionName): DueTransition[] {
     return [...this.#known.values()].filter(({ transition, cell }) => transition === name && cell.isBad);
   }
 
   /** Returns the active conditions of one kind that have not been reported yet, even if they are not due. */
   rising(name: TransitionName): DueTransition[] {
-    return this.standing(name).filter(({ cell }) => cell.transition === 'rise');
+    return this.active(name).filter(({ cell }) => cell.transition === 'rise');
   }
 
   /** Records that a transition was reported, which delays the next one of its kind. */

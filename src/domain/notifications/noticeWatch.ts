@@ -122,7 +122,7 @@ export class NotificationMonitor implements Disposable {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.rising('splitView');
-    const lost = cluster.standing('nodeLost');
+    const lost = cluster.active('nodeLost');
     // Without an impact, the partitions are unknown and the alarm says nothing about guests.
     if (entry === undefined || split === undefined || split.alarm.cost === null || lost.length === 0) return;
     const untold = cluster.rising('nodeLost');

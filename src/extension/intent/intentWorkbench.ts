@@ -37,13 +37,13 @@ export class IntentWorkbench implements Disposable {
 
   /** Plans the visible, ready documents of a connection again, after the aggregator's settings have changed. */
   async planAnew(connectionId: string): Promise<void> {
-    const standing = this.documents.sessions.filter(
+    const readyDocuments = this.documents.sessions.filter(
       (open) =>
-        open.session.standing().kind === 'ready' &&
+        open.session.status().kind === 'ready' &&
         open.session.subject()?.connection.id === connectionId &&
         this.documents.isShown(open),
     );
-    await Promise.all(standing.map(({ session }) => session.makePlan()));
+    await Promise.all(readyDocuments.map(({ session }) => session.makePlan()));
   }
 
   comparedText(uri: vscode.Uri): string {

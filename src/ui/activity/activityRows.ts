@@ -6,7 +6,7 @@ import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { itemStanding } from '../changes/itemStanding.ts';
+import { itemStatus } from '../changes/itemStanding.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
 import { runState } from '../changes/runStates.ts';
@@ -90,7 +90,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
     task: taskOfRun(connectionId, run),
     children: run.results.map((item): ListRow => {
-      const { state: itemState, message, upid } = itemStanding(item, snapshot);
+      const { state: itemState, message, upid } = itemStatus(item, snapshot);
       const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
       const name = `${opWord(item.op)} ${itemLabel(item)}`;
       const itemMessage = plainText(message ?? '', 200);

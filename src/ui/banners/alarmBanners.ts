@@ -1,7 +1,7 @@
 import { clockText } from '../../base/clockText.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -36,22 +36,22 @@ export function alarmBanners(
         )
         .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
     );
-  const active = alarms.filter((alarm) => !isStanding(alarm));
-  const standing = standingBanner(model, alarms.filter(isStanding), clusters.length > 1);
+  const active = alarms.filter((alarm) => !isPersistent(alarm));
+  const persistent = persistentAlarmsBanner(model, alarms.filter(isPersistent), clusters.length > 1);
   if (active.length > 0)
-    return [...reasonsOnce(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...standing];
+    return [...reasonsOnce(active.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...persistent];
   const isKnown = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
     unreadParts(record).length === 0;
   const isWhole = !isFleet || model.connections.every(({ connection }) => connection.state.kind === 'live');
-  return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(standing[0])] : standing;
+  return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(persistent[0])] : persistent;
 }
 
 /** Summarizes the most severe alarms for screen readers, without elapsed times. */
 export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterEntry[]): string {
   return shownAlarms(model, clusters)
-    .filter((alarm) => alarm.acknowledged === null && !isStanding(alarm))
+    .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm))
     .slice(0, 3)
     .map((alarm) => `${headlineWithCluster(model, alarm, staticHeadline(alarm))}.`)
     .join(' ');
@@ -132,24 +132,24 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
   };
 }
 
-function calmBanner(standing: Banner | undefined): Banner {
+function calmBanner(persistent: Banner | undefined): Banner {
   return {
     id: 'well',
     tone: 'ok',
     icon: 'pass',
     what: bannerMessages.allClear(),
-    why: standing === undefined ? null : `${standing.what} ${standing.why}`,
+    why: persistent === undefined ? null : `${persistent.what} ${persistent.why}`,
     next: null,
-    buttons: standing?.buttons ?? [],
+    buttons: persistent?.buttons ?? [],
     sinceMs: null,
   };
 }
 
 /** Combines persistent alarms (configuration risks) into one low-key banner, with one button for each. */
-function standingBanner(model: FleetModel, standing: readonly Alarm[], hasSeveral: boolean): Banner[] {
-  if (standing.length === 0) return [];
-  const named = standing.slice(0, 3);
-  const more = standing.length - named.length;
+function persistentAlarmsBanner(model: FleetModel, persistent: readonly Alarm[], hasSeveral: boolean): Banner[] {
+  if (persistent.length === 0) return [];
+  const named = persistent.slice(0, 3);
+  const more = persistent.length - named.length;
   const warnings = named
     .map((alarm) => (hasSeveral ? headlineWithCluster(model, alarm, staticHeadline(alarm)) : staticHeadline(alarm)))
     .join('; ');

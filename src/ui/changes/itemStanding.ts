@@ -11,7 +11,7 @@ import { runItemState } from './runStates.ts';
 export type KnownRequests = Pick<ChangesSnapshot, 'requests' | 'failure'>;
 
 /** The current status of one item of a run. */
-export interface ItemStanding {
+export interface ItemStatus {
   readonly state: StateView;
   /** The server's message about the item, if any. */
   readonly message: string | null;
@@ -26,11 +26,11 @@ export interface ItemStanding {
  * @param known the requests of the run's server; `null` until they are loaded
  * @param sinceMs the item's start, in local time
  */
-export function itemStanding(
+export function itemStatus(
   item: RunItem,
   known: KnownRequests | null,
   sinceMs: number | null = null,
-): ItemStanding {
+): ItemStatus {
   const request = known?.requests.find(({ id }) => id === item.deletion_request_id);
   if (known === null || request === undefined)
     return { state: runItemState(item, sinceMs), message: item.message, upid: item.proxmox_upid };

@@ -97,7 +97,7 @@ export function taskLogText(log: TaskLog, connectionName: string, clusterName: s
           ...task,
           time: new Date(log.read_at * 1000).toISOString().slice(11, 19),
         });
-  const lines = [`# ${header}`, `# ${standing(log)}`, ''];
+  const lines = [`# ${header}`, `# ${statusText(log)}`, ''];
   if (log.left_out === 'beginning') lines.push(`# ${taskLogTextMessages.startOmitted()}`, '');
   // The server already sanitizes the lines. Sanitize them again, so that no control character reaches the document.
   lines.push(...log.lines.map((line) => plainText(line, 2_000)));
@@ -107,7 +107,7 @@ export function taskLogText(log: TaskLog, connectionName: string, clusterName: s
   return `${lines.join('\n')}\n`;
 }
 
-function standing({ state, exit_status: exitStatus }: TaskLog): string {
+function statusText({ state, exit_status: exitStatus }: TaskLog): string {
   if (state === 'running') return taskLogTextMessages.running();
   if (state === 'unknown') return taskLogTextMessages.stateNotReported();
   return exitStatus === null

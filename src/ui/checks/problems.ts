@@ -1,4 +1,4 @@
-import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
@@ -34,7 +34,7 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
       const { kind, tone, meaning, nextStep } = alarm;
       return {
         code: kind,
-        severity: isStanding(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
+        severity: isPersistent(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
         message: `${staticHeadline(alarm)}. ${meaning}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
         range,
         related: [],

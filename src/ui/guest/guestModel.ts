@@ -2,7 +2,7 @@ import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDeta
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { Standing } from '../pages/consolePage.ts';
+import type { PageStatus } from '../pages/consolePage.ts';
 import type { PlacementPart } from '../prediction/placementWords.ts';
 
 /** The view model of the guest page. */
@@ -24,7 +24,7 @@ export interface GuestPageModel {
   readonly id: string;
   /** The title of the editor tab. */
   readonly tab: string;
-  readonly header: Standing;
+  readonly header: PageStatus;
   /** For example, "VM on prod/pve2". */
   readonly subtitle: string;
   readonly ha: {

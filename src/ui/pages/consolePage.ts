@@ -30,7 +30,7 @@ export interface LiveTable {
 export type ContentBlock = PageBlock | LiveTable;
 
 /** The status shown in a page's header. */
-export interface Standing {
+export interface PageStatus {
   readonly title: string;
   readonly freshness: StateView;
   readonly banners: readonly Banner[];

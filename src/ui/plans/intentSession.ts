@@ -14,8 +14,8 @@ import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
 import { messageOf, NotDone } from './notDone.ts';
 import { placesOf, planFindings } from './planFindings.ts';
 import { type ApplyBlocker, applyBlockers } from './planGate.ts';
-import { noteMoved, type Planned, planStanding, takePlan } from './plannedState.ts';
-import type { PlanStanding } from './planStates.ts';
+import { noteMoved, type Planned, planStatus, takePlan } from './plannedState.ts';
+import type { PlanStatus } from './planStates.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
 import { submitApply } from './sendOrder.ts';
@@ -190,7 +190,7 @@ export class IntentSession implements Disposable {
     const { model } = this.#options;
     return applyBlockers({
       plan: this.#planned?.plan ?? null,
-      standing: this.standing(),
+      status: this.status(),
       trusted: this.#options.isTrusted(),
       clusterKnown: clusterId !== undefined && model.cluster(clusterId) !== undefined,
       lastKnown: clusterId === undefined ? null : model.lastKnown(clusterId),
@@ -199,11 +199,11 @@ export class IntentSession implements Disposable {
     });
   }
 
-  standing(): PlanStanding {
+  status(): PlanStatus {
     const isIdle = this.#planningSinceMs === null && this.#failure === null;
     // A run that was resumed after a reload has no plan.
     if (this.#planned === null && this.#follower !== null && isIdle) return { kind: 'applied' };
-    return planStanding({
+    return planStatus({
       planned: this.#planned,
       planningSinceMs: this.#planningSinceMs,
       failure: this.#failure,
@@ -283,7 +283,7 @@ export class IntentSession implements Disposable {
       cluster: this.subjectName(),
       clusterId: this.subject()?.id ?? null,
       plan: planned?.plan ?? null,
-      standing: this.standing(),
+      status: this.status(),
       failure: this.#failure,
       blockers: this.blockers(),
       fault: fault === undefined ? null : { line: this.lineAt(fault.range.start), message: fault.message },

@@ -6,14 +6,14 @@ import { voteFigures } from '../../domain/states/quorumStates.ts';
 import { changesOf, countsOf } from '../changes/planWords.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import type { PlanStanding } from './planStates.ts';
+import type { PlanStatus } from './planStates.ts';
 
 /** Determines why a plan cannot be applied. */
 
 /** The conditions that decide whether a plan can be applied. */
 export interface GateFacts {
   readonly plan: PlanReply | null;
-  readonly standing: PlanStanding;
+  readonly status: PlanStatus;
   /** Whether the workspace is trusted. */
   readonly trusted: boolean;
   /** Whether the cluster is connected. */
@@ -64,7 +64,7 @@ function createBlocker(code: ApplyBlockerCode, short: string, sentence: string):
 
 /** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */
 export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
-  const { plan, standing } = facts;
+  const { plan, status } = facts;
   const candidates = [
     facts.trusted
       ? null
@@ -80,7 +80,7 @@ export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
           applyBlockerMessages.runInProgressText(),
         )
       : null,
-    statusBlocker(standing),
+    statusBlocker(status),
     ...(plan === null
       ? []
       : [...verdictBlockers(plan), ...clusterBlockers(plan, facts), missingIdBlocker(plan)]),
@@ -179,8 +179,8 @@ function noQuorumText(quorum: Quorum | null): string {
 }
 
 /** Returns the blocker that follows from the plan's own status; `null` if the plan is ready. */
-function statusBlocker(standing: PlanStanding): ApplyBlocker | null {
-  switch (standing.kind) {
+function statusBlocker(status: PlanStatus): ApplyBlocker | null {
+  switch (status.kind) {
     case 'none':
       return createBlocker(
         'notPlanned',
@@ -193,7 +193,7 @@ function statusBlocker(standing: PlanStanding): ApplyBlocker | null {
       return createBlocker(
         'notPlanned',
         planPageMessages.notPlanned(),
-        `${standing.message} ${applyBlockerMessages.nothingChanged()}`,
+        `${status.message} ${applyBlockerMessages.nothingChanged()}`,
       );
     case 'unreadable':
       return createBlocker(
@@ -211,7 +211,7 @@ function statusBlocker(standing: PlanStanding): ApplyBlocker | null {
       return createBlocker(
         'clusterChanged',
         planPageMessages.clusterChanged(),
-        applyBlockerMessages.clusterChangedText({ change: standing.what }),
+        applyBlockerMessages.clusterChangedText({ change: status.what }),
       );
     case 'expired':
       return createBlocker('expired', planPageMessages.expired(), applyBlockerMessages.expiredText());

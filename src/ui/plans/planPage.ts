@@ -8,7 +8,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import { itemStanding, type KnownRequests } from '../changes/itemStanding.ts';
+import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import type { IntentSession } from './intentSession.ts';
 import { NotDone } from './notDone.ts';
@@ -141,7 +141,7 @@ class PlanPage implements ConsolePage {
     const { connectionId, clusterId } = this.#subject.place();
     const applied = this.#subject.run();
     const item = applied?.results.find((result) => result.index === index);
-    const upid = item === undefined ? null : itemStanding(item, this.#requests()).upid;
+    const upid = item === undefined ? null : itemStatus(item, this.#requests()).upid;
     switch (input.name) {
       case 'openGuest': {
         const vmid = this.#subject.vmidOf(index);
@@ -231,7 +231,7 @@ function runAlone(
         cluster: clusterName(),
         clusterId: null,
         plan: null,
-        standing: { kind: 'applied' },
+        status: { kind: 'applied' },
         failure: null,
         blockers: [],
         fault: null,

@@ -10,7 +10,7 @@ import { planPageMessages } from './planPageMessages.ts';
 /** Maps the status of a plan, its verdicts and its operations to display states. */
 
 /** The status of a document's plan. */
-export type PlanStanding =
+export type PlanStatus =
   | { readonly kind: 'none' }
   | { readonly kind: 'planning'; readonly sinceMs: number }
   | { readonly kind: 'failed'; readonly message: string }
@@ -25,9 +25,9 @@ export type PlanStanding =
   | { readonly kind: 'applied' };
 
 /** Returns the display state for the status of a plan. */
-export function planState(standing: PlanStanding): StateView {
+export function planState(status: PlanStatus): StateView {
   const planAgain = planPageMessages.planAgain();
-  switch (standing.kind) {
+  switch (status.kind) {
     case 'none':
       return stateView(
         planPageMessages.notPlanned,
@@ -43,10 +43,10 @@ export function planState(standing: PlanStanding): StateView {
         'loading',
         planPageMessages.planningExplanation(),
         null,
-        standing.sinceMs,
+        status.sinceMs,
       );
     case 'failed':
-      return stateView(planPageMessages.notPlanned, 'fail', 'error', standing.message, planAgain);
+      return stateView(planPageMessages.notPlanned, 'fail', 'error', status.message, planAgain);
     case 'ready':
       return stateView(
         planPageMessages.ready,
@@ -62,10 +62,10 @@ export function planState(standing: PlanStanding): StateView {
         'history',
         planPageMessages.expiredExplanation(),
         planAgain,
-        standing.sinceMs,
+        status.sinceMs,
       );
     case 'moved':
-      return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', standing.what, planAgain);
+      return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', status.what, planAgain);
     case 'documentChanged':
       return stateView(
         planPageMessages.documentChanged,

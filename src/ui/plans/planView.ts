@@ -1,5 +1,5 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { Standing } from '../pages/consolePage.ts';
+import type { PageStatus } from '../pages/consolePage.ts';
 
 /** The view model of a plan and its run, used by the plan page and by the document's CodeLens. */
 
@@ -64,7 +64,7 @@ export interface RunSection {
 }
 
 export interface PlanView {
-  readonly header: Standing;
+  readonly header: PageStatus;
   /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;
   /** For example, "2 to create, 1 blocked". Empty before the first plan. */

@@ -3,7 +3,7 @@ import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { movedSince, type SeenGuests, seenGuests } from './movedState.ts';
 import { sameData } from './planFindings.ts';
-import type { PlanStanding } from './planStates.ts';
+import type { PlanStatus } from './planStates.ts';
 
 /** Stores a plan with its inputs, and determines whether it is still valid. */
 
@@ -50,7 +50,7 @@ export function noteMoved(planned: Planned, model: FleetModel): Planned {
 }
 
 /** The inputs that determine the status of a plan. */
-export interface StandingFacts {
+export interface PlanStatusInput {
   readonly planned: Planned | null;
   /** `null` unless a plan request is in progress. */
   readonly planningSinceMs: number | null;
@@ -62,7 +62,7 @@ export interface StandingFacts {
 }
 
 /** Returns the current status of a plan. */
-export function planStanding(facts: StandingFacts): PlanStanding {
+export function planStatus(facts: PlanStatusInput): PlanStatus {
   const { planned, planningSinceMs, failure, document, nowMs } = facts;
   if (planningSinceMs !== null) return { kind: 'planning', sinceMs: planningSinceMs };
   if (planned === null) return failure === null ? { kind: 'none' } : { kind: 'failed', message: failure };

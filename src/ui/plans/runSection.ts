@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
-import { itemStanding, type KnownRequests } from '../changes/itemStanding.ts';
+import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
 import { changeLabel, shortId } from '../changes/planWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { isItemEnded, isItemGood, runItemState, runState } from '../changes/runStates.ts';
@@ -51,7 +51,7 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
   return {
     name: short,
     title,
-    state: standing(snapshot, begunMs),
+    state: sectionState(snapshot, begunMs),
     done: ended,
     total: items.length,
     end: over && run !== null ? runSentence(run) : null,
@@ -113,7 +113,7 @@ function overallResultText({ overall, results }: IntentRun): string {
 
 /** Returns the result of an item for its row. */
 export function rowRun(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
-  const { state, message, upid } = itemStanding(item, known, consoleMs(snapshot, item.started_at));
+  const { state, message, upid } = itemStatus(item, known, consoleMs(snapshot, item.started_at));
   return {
     state: snapshot.trouble !== null && !isItemEnded(item) ? lastKnownState(state) : timed(state, item),
     message: message === null ? '' : plainText(message),
@@ -139,7 +139,7 @@ export function rowOfItem(item: RunItem, snapshot: RunSnapshot, known: KnownRequ
   };
 }
 
-function standing(snapshot: RunSnapshot, begunMs: number | null): StateView {
+function sectionState(snapshot: RunSnapshot, begunMs: number | null): StateView {
   const { run } = snapshot;
   if (run === null) return notReportedState(snapshot.trouble ?? planPageMessages.runNotReported());
   const state = runState(run, begunMs);
@@ -191,7 +191,7 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
     `| ${columns.join(' | ')} |`,
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
-      const { state, message, upid } = itemStanding(item, known);
+      const { state, message, upid } = itemStatus(item, known);
       const cells = [changeLabel(item), opState(item.op).label, state.label, message ?? '', upid ?? ''];
       return `| ${cells.map(cell).join(' | ')} |`;
     }),

@@ -18,7 +18,7 @@ import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import type { ApplyBlockerCode, ApplyBlocker } from './planGate.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
+import { opState, type PlanStatus, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
 import { type RunSnapshot, rowOfItem, rowRun, runSection } from './runSection.ts';
 
@@ -33,7 +33,7 @@ export interface PlanFacts {
   /** The cluster's record ID; `null` if it is not connected. */
   readonly clusterId: string | null;
   readonly plan: PlanReply | null;
-  readonly standing: PlanStanding;
+  readonly status: PlanStatus;
   /** The error of the latest plan request. An earlier plan may still be shown. */
   readonly failure: string | null;
   readonly blockers: readonly ApplyBlocker[];
@@ -50,7 +50,7 @@ export interface PlanFacts {
 
 /** Returns the view model of the run if there is one, and of the plan otherwise. */
 export function toPlanView(input: PlanFacts): PlanView {
-  const { plan, run, fileName, standing } = input;
+  const { plan, run, fileName, status } = input;
   const counts = countsOf(plan?.verdicts ?? []);
   const name = fileName === null ? null : plainText(fileName, 100);
   const target = input.cluster === null ? planPageMessages.noCluster() : plainText(input.cluster, 60);
@@ -58,13 +58,13 @@ export function toPlanView(input: PlanFacts): PlanView {
   return {
     header: {
       title: run === null ? planPageMessages.planTitle() : planPageMessages.runTitle(),
-      freshness: run === null ? planState(standing) : runSection(run, input.requests).state,
+      freshness: run === null ? planState(status) : runSection(run, input.requests).state,
       banners: banners(input),
     },
     subtitle: name === null ? target : `${name} → ${target}`,
     counts: plan === null ? '' : countsText(counts),
     facts: plan === null ? '' : planFacts(plan),
-    expiresAtMs: standing.kind === 'ready' ? input.expiresAtMs : null,
+    expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
     planAgain: name === null ? null : planButton(input, run !== null && !isRunOver),
     apply: name === null || plan === null || run !== null ? null : applyButton(input, changesOf(counts)),
     groups: run === null ? planGroups(input) : runGroups(input, run),
@@ -73,11 +73,11 @@ export function toPlanView(input: PlanFacts): PlanView {
   };
 }
 
-function planButton({ standing, plan }: PlanFacts, runGoesOn: boolean): PlanButton {
+function planButton({ status, plan }: PlanFacts, runGoesOn: boolean): PlanButton {
   const label = plan === null ? planPageMessages.planButton() : planPageMessages.planAgainButton();
-  if (standing.kind === 'planning' || standing.kind === 'sending')
-    return { label, off: planState(standing).label };
-  if (standing.kind === 'unreadable') return { label, off: applyBlockerMessages.documentErrors() };
+  if (status.kind === 'planning' || status.kind === 'sending')
+    return { label, off: planState(status).label };
+  if (status.kind === 'unreadable') return { label, off: applyBlockerMessages.documentErrors() };
   return { label, off: runGoesOn ? applyBlockerMessages.runInProgress() : null };
 }
 
@@ -200,10 +200,10 @@ function changesText({ changes }: PlanVerdict): string {
   return `${changes.slice(0, 4).map(changeText).join(', ')}${more}`;
 }
 
-function emptyText({ plan, standing, run, fault }: PlanFacts): string | null {
+function emptyText({ plan, status, run, fault }: PlanFacts): string | null {
   if (run !== null) return run.run === null ? planPageMessages.runChangesNotReported() : null;
   if (plan !== null) return plan.verdicts.length === 0 ? planPageMessages.documentHasNoChanges() : null;
-  if (standing.kind === 'planning') return planPageMessages.checkingChanges();
+  if (status.kind === 'planning') return planPageMessages.checkingChanges();
   if (fault !== null) return planPageMessages.documentHasError();
   return planPageMessages.noPlanYet();
 }

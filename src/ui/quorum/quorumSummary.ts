@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { mergeLeadingAlarms, alarmHeadline, staticHeadline, tickOf } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -54,7 +54,7 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const news = model.alarms.leading().filter((alarm) => !isStanding(alarm));
+  const news = model.alarms.leading().filter((alarm) => !isPersistent(alarm));
   const [first] = news;
   const shown = first === undefined ? calmLabel(model, nowMs) : alarmLabel(model, news, first, nowMs);
   return {

@@ -119,7 +119,7 @@ export function searchFleet(
   }
   const inEmpty = terms.length === 0;
   const results = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
-  results.sort((a, b) => standingOf(a) - standingOf(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
+  results.sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: results
       .slice(0, hitLimit)
@@ -138,7 +138,7 @@ interface Found {
 }
 
 /** Ranks simulated objects after equal real ones, so that Enter does not select them by accident. */
-function standingOf({ rank, entry }: Found): number {
+function sortRank({ rank, entry }: Found): number {
   return rank + (entry.connection.kind === 'demo' ? 0.5 : 0);
 }
 

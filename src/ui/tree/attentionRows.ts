@@ -1,4 +1,4 @@
-import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -60,7 +60,7 @@ function nextOf(
   alarms: readonly Alarm[],
   { clusterId, nowMs }: MemberPlace,
 ): string {
-  const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isStanding(alarm)));
+  const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
   const alarm = active.find(({ about }) => rowOf(model, about) === recordId);
   const isCutOff =
     model.lossOf(recordId) !== undefined &&

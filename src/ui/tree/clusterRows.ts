@@ -2,7 +2,7 @@ import { clockText } from '../../base/clockText.ts';
 import { roughDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
-import { isStanding } from '../../domain/alarms/alarm.ts';
+import { isPersistent } from '../../domain/alarms/alarm.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -73,7 +73,7 @@ function clusterFacts(
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.of(clusterId);
-  const active = alarms.filter((one) => !isStanding(one));
+  const active = alarms.filter((one) => !isPersistent(one));
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;
   const freshnessFact =
@@ -102,8 +102,8 @@ function clusterFacts(
       ? null
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
-  const [standing] = alarms;
-  return [quorum.label, duplicate, size, late, standing === undefined ? survival : rowHeadline(standing, nowMs)];
+  const [persistent] = alarms;
+  return [quorum.label, duplicate, size, late, persistent === undefined ? survival : rowHeadline(persistent, nowMs)];
 }
 
 /** Returns the failure tolerance for screen readers. */

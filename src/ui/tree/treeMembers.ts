@@ -1,4 +1,4 @@
-import { isRisk, isStanding } from '../../domain/alarms/alarm.ts';
+import { isRisk, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
@@ -106,7 +106,7 @@ export class TreeMembers {
     const model = this.#model;
     const alarms = model.alarms.of(clusterId);
     const subjects = alarms
-      .filter((alarm) => !isStanding(alarm) && model.state(alarm.about) !== undefined)
+      .filter((alarm) => !isPersistent(alarm) && model.state(alarm.about) !== undefined)
       .map(({ about }) => about);
     const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
     const problems = [...rows].filter((id) => this.#matches.isShown(id));

@@ -161,7 +161,7 @@ const willRestart = anyOf(
 );
 
 /** The alarm that prod always has. */
-export const standingIncident: Incident = {
+export const persistentIncident: Incident = {
   title: 'HA ignores a rule',
   begin: both(),
   ...reportedAs(ignoredRule, messagePattern(haAlarmMessages.ruleAffectsGuest, { name: 'erp-report' })),

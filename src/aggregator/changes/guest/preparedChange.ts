@@ -12,7 +12,7 @@ export interface PreparedCall {
   /** Settings to remove. They are never part of `params`. */
   readonly cleared?: readonly string[];
   /** Settings that the call builds on: all of the cloned template, the disk that grows, or replaced network devices. */
-  readonly standing?: Readonly<Record<string, string>>;
+  readonly existingConfig?: Readonly<Record<string, string>>;
 }
 
 /** Returns the settings that a call changes. */

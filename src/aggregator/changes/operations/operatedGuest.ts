@@ -55,7 +55,7 @@ export async function readOperatedGuest(
     name: data.name ?? row.name,
     status,
     state,
-    standing:
+    statusText:
       data.lock === null
         ? operationStepMessages.guestStatus({ state, node })
         : operationStepMessages.lockedGuestStatus({ state, node, lock: data.lock }),

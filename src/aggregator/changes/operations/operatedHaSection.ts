@@ -48,7 +48,7 @@ function sections<Entry extends { readonly digest: string | null }>({
         node: null,
         name,
         state: entry === null ? 'missing' : 'there',
-        standing: (entry === null ? haStepMessages.sectionMissing : haStepMessages.sectionExists)({
+        statusText: (entry === null ? haStepMessages.sectionMissing : haStepMessages.sectionExists)({
           section: word,
           name,
         }),

@@ -23,7 +23,7 @@ export const haStacks: SubjectKind<OperatedHaStack> = {
       node: null,
       name: null,
       state,
-      standing: arming === null ? haStepMessages.stackStatusUnknown() : haStepMessages.stackStatus({ state }),
+      statusText: arming === null ? haStepMessages.stackStatusUnknown() : haStepMessages.stackStatus({ state }),
       target: 'ha',
     };
   },

@@ -26,7 +26,7 @@ export const nodes: SubjectKind<OperatedNode> = {
       node: found.name,
       name: found.name,
       state,
-      standing: operationStepMessages.nodeStatus({ state }),
+      statusText: operationStepMessages.nodeStatus({ state }),
       target: `node/${found.name}`,
       isOnline: found.online,
       uptimeS: found.uptimeS,

@@ -57,7 +57,7 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
     node,
     name: guest?.name ?? null,
     state,
-    standing:
+    statusText:
       entry === null
         ? haStepMessages.notManaged()
         : node === null

@@ -51,7 +51,7 @@ export interface Unreached {
 
 /** The result of an operation whose subject is not in the intended state. */
 export function notReached(
-  { standing: state }: Subject,
+  { statusText: state }: Subject,
   call: Exclude<CallResult, { state: 'refused' }>,
   { waitedMs, isRecovery, isNoted, isVisible, wayOut, afterCancel }: Unreached,
 ): ChangeEnd {

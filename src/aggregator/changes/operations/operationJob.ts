@@ -105,7 +105,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       const givenUp = (await verb.whyGivenUp?.(now, options, api, sent)) ?? null;
       if (givenUp !== null) {
         if (givenUp.upid !== null) await context.onTask(givenUp.upid, null);
-        return gaveUp(`${now.standing} ${givenUp.message}`, wayOut);
+        return gaveUp(`${now.statusText} ${givenUp.message}`, wayOut);
       }
       const progress = (await verb.progress?.(now, api)) ?? null;
       if (progress !== null && (await this.#isProgressing(now, progress))) return 'progressing';

@@ -13,7 +13,7 @@ export interface Subject {
   /** The run state of a guest, if it was read from the guest's node. */
   readonly status?: string | null;
   /** The state as a sentence, for result messages. */
-  readonly standing: string;
+  readonly statusText: string;
   /** The target in the audit log, such as "qemu/105". */
   readonly target: string;
 }

@@ -23,7 +23,7 @@ import { newDiskFindings } from './diskFindings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { standingFindings } from './standingSettings.ts';
+import { existingSettingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
 /** Plans the cloning of a guest from a template. */
@@ -215,11 +215,11 @@ export async function prepareClone(
     ...driveFindings(diff, whole),
     ...(kind === 'qemu' ? processorFindings(facts, payload.node, whole) : []),
     ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
-    ...standingFindings(kind, planFindingMessages.template({ vmid: templateVmid }), config.values, after),
+    ...existingSettingFindings(kind, planFindingMessages.template({ vmid: templateVmid }), config.values, after),
     ...(await tagFindings(config.values.tags, after.tags, probe)),
   );
   const calls: PreparedCall[] = [
-    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), standing: config.values },
+    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), existingConfig: config.values },
   ];
   if (Object.keys(after).length > 0)
     calls.push({

@@ -28,7 +28,7 @@ import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
-import { standingFindings } from './standingSettings.ts';
+import { existingSettingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
 /** Plans the update of an existing guest. */
@@ -143,7 +143,7 @@ export async function prepareUpdate(
       : []),
   );
   findings.push(
-    ...standingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
+    ...existingSettingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
   );
   if (!isOff && offlineKeys.length > 0)
     findings.push(

@@ -10,7 +10,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
  * @param owner the guest or template that has the settings, such as "Guest 105"
  * @param params the new settings
  */
-export function standingFindings(
+export function existingSettingFindings(
   kind: 'qemu' | 'lxc',
   owner: string,
   config: Readonly<Record<string, string>>,

@@ -83,7 +83,7 @@ export async function lackFindings(needs: readonly Need[], probe: ClusterProbe):
   );
 }
 
-function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: PreparedCall): Need[] {
+function needsOf(kind: Kind, { path, params, cleared = [], existingConfig = {} }: PreparedCall): Need[] {
   const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
   const onGuest = (what: string, ...privileges: string[]): Need => ({
     privileges,
@@ -96,7 +96,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
       return [
         onGuest(key, 'VM.Config.Network'),
         ...useOfBridge(key, value),
-        ...useOfBridge(key, standing[key] ?? ''),
+        ...useOfBridge(key, existingConfig[key] ?? ''),
       ];
     if (!isDiskKey(kind, key))
       return [
@@ -114,7 +114,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
     case 'resize':
       return [
         onGuest(String(params.disk), 'VM.Config.Disk'),
-        ...Object.entries(standing).flatMap(([key, value]) => spaceForDisk(kind, key, value, undefined)),
+        ...Object.entries(existingConfig).flatMap(([key, value]) => spaceForDisk(kind, key, value, undefined)),
       ];
     case 'clone':
       return [
@@ -124,7 +124,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
           paths: [`/vms/${params.newid}`],
           what: preflightMessages.forNewGuest(),
         },
-        ...Object.entries(standing).flatMap(([key, value]) =>
+        ...Object.entries(existingConfig).flatMap(([key, value]) =>
           isNicKey(key) ? useOfBridge(key, value) : spaceForDisk(kind, key, value, params.storage),
         ),
       ];

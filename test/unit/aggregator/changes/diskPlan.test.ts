@@ -154,7 +154,7 @@ describe('the disks of a plan', () => {
   it('are resized with a separate call, even while the guest runs', async () => {
     const path = '/nodes/pve1/qemu/105/resize';
     const params = { disk: 'scsi0', size: '64G' };
-    const standing = { scsi0: 'local-lvm:vm-105-disk-0,size=32G' };
+    const existingConfig = { scsi0: 'local-lvm:vm-105-disk-0,size=32G' };
     for (const payload of [
       { disks: [{ key: 'scsi0', size_gib: 64 }] },
       { disks: [{ key: 'scsi0', size: '64G' }] },
@@ -166,7 +166,7 @@ describe('the disks of a plan', () => {
     ]) {
       const { verdict, changes, calls, message } = await planned('update', 'qemu', payload);
       assert.equal(verdict, 'permitted', `${JSON.stringify(payload)} ${message}`);
-      assert.deepEqual(calls, [{ method: 'PUT', path, params, standing }]);
+      assert.deepEqual(calls, [{ method: 'PUT', path, params, standing: existingConfig }]);
       assert.match(changes[0]?.after ?? '', /size=64G/);
     }
     const { calls } = await planned('update', 'qemu', { name: 'db', disk_gb: 64 });

@@ -33,10 +33,10 @@ describe('a list that fails', () => {
       proxmox.lists['/cluster/ha/rules'] = failure(code);
       assert.equal((await reader.read('haRules')).state, 'failed');
       await turns();
-      assert.equal(reader.standingFailure, null);
+      assert.equal(reader.clusterFailure, null);
       assert.equal((await reader.read('haRules')).state, 'failed');
       await turns();
-      assert.equal(reader.standingFailure, null);
+      assert.equal(reader.clusterFailure, null);
       assert.equal((await reader.read('status')).state, 'read');
     });
 
@@ -46,7 +46,7 @@ describe('a list that fails', () => {
       proxmox.dead = failure(code);
       await reader.read('haRules');
       await turns();
-      assert.equal(reader.standingFailure?.code, code);
+      assert.equal(reader.clusterFailure?.code, code);
     });
   }
 
@@ -56,7 +56,7 @@ describe('a list that fails', () => {
       const reader = readerOver([proxmox]);
       proxmox.dead = failure(code);
       await reader.read('haRules');
-      assert.equal(reader.standingFailure?.code, code);
+      assert.equal(reader.clusterFailure?.code, code);
       assert.equal(proxmox.calls.length, 1);
     });
   }
@@ -66,10 +66,10 @@ describe('a list that fails', () => {
     const reader = readerOver([proxmox]);
     proxmox.dead = failure('timeout');
     await Promise.all([reader.read('status'), reader.read('haStatus')]);
-    assert.equal(reader.standingFailure?.code, 'timeout');
+    assert.equal(reader.clusterFailure?.code, 'timeout');
     proxmox.dead = null;
     await reader.read('haRules');
-    assert.equal(reader.standingFailure, null);
+    assert.equal(reader.clusterFailure, null);
   });
 
   it('with a rejected credential fails the cluster only if the status or version is rejected too', async () => {
@@ -79,11 +79,11 @@ describe('a list that fails', () => {
       proxmox.lists[path] = failure('unauthorized', 'no', 401);
     await Promise.all([reader.read('haRules'), reader.read('haGroups')]);
     await turns();
-    assert.equal(reader.standingFailure, null);
+    assert.equal(reader.clusterFailure, null);
     proxmox.lists['/version'] = failure('unauthorized', 'no', 401);
     await reader.read('haRules');
     await turns();
-    assert.equal((reader.standingFailure as FleetError | null)?.code, 'unauthorized');
+    assert.equal((reader.clusterFailure as FleetError | null)?.code, 'unauthorized');
   });
 
   it('with a rejected credential does not trigger the long backoff by itself', async () => {

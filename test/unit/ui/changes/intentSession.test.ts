@@ -418,7 +418,7 @@ describe('IntentSession', () => {
       opened.port.knownRun = buildRun(['succeeded', 'running', 'queued'], { run_uuid: 'run-7' });
       await opened.session.resume(place);
       assert.equal(page().run?.total, 3);
-      assert.equal(opened.session.standing().kind, 'applied');
+      assert.equal(opened.session.status().kind, 'applied');
       assert.deepEqual(opened.session.runPlace, place);
       opened.port.handlers?.onRun(
         buildRun(['succeeded', 'succeeded', 'succeeded'], { state: 'done', overall: 'succeeded' }),
@@ -431,7 +431,7 @@ describe('IntentSession', () => {
     it('drops an unknown run, but waits for an unreachable server', async () => {
       opened.port.knownRun = null;
       await opened.session.resume(place);
-      assert.equal(opened.session.standing().kind, 'none');
+      assert.equal(opened.session.status().kind, 'none');
       opened.port.knownRun = new Error('prod: no answer within 30 s.');
       await opened.session.resume(place);
       assert.equal(opened.session.follower?.isOver, false);
@@ -442,7 +442,7 @@ describe('IntentSession', () => {
       const resuming = opened.session.resume(place);
       await Promise.all([opened.session.makePlan(), resuming]);
       assert.equal(page().run, null);
-      assert.equal(opened.session.standing().kind, 'ready');
+      assert.equal(opened.session.status().kind, 'ready');
     });
   });
 });

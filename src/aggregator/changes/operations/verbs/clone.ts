@@ -45,12 +45,12 @@ export const clone = guestVerb(declared, {
         code: 'guest_running',
         message: guestStepMessages.cloneOfRunningContainer({ vmid }),
       };
-    const [{ values: standing }, newid] = await Promise.all([
+    const [{ values: existingConfig }, newid] = await Promise.all([
       readGuestConfig(api, node, kind, vmid),
       api.get('/cluster/nextid'),
     ]);
     const path = `${guestPath(node, kind, vmid)}/clone`;
-    const call = { method: 'POST', path, params: { newid: String(newid) }, standing } as const;
+    const call = { method: 'POST', path, params: { newid: String(newid) }, standing: existingConfig } as const;
     const [lacking = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
     return lacking;
   },
