@@ -127,7 +127,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     return { askedAgain: repeatedRequests, killedIn };
   };
 
-  const story = async (next: (round: number) => Promise<Walk>) => {
+  const scenario = async (next: (round: number) => Promise<Walk>) => {
     const killed: Record<string, number> = {};
     let repeatedRequests = 0;
     for (let round = 0; round < kills; round += 1) {
@@ -153,7 +153,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
   });
 
   it('destroys each guest once, and never needs a new request after an approval', () =>
-    story(async (round) => {
+    scenario(async (round) => {
       const guest = { vmid: 7_000 + round, node: 'pve2', kind: 'qemu' };
       const run = {
         run_uuid: `make-${round}`,
@@ -169,7 +169,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     }));
 
   it('rolls a guest back, and never needs a new request after an approval', () =>
-    story(async () => {
+    scenario(async () => {
       const target = {
         vmid: 103,
         node: 'pve1',

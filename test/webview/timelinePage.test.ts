@@ -36,7 +36,7 @@ const service = (vmid: number, minutes: number, from: string, to: string, node =
   });
 
 /** A node fails and is fenced, its resource is recovered, and polling fails for a while. */
-const story: readonly FleetEvent[] = [
+const failoverEvents: readonly FleetEvent[] = [
   buildEvent({ atMs: ago(200) }),
   buildEvent({ kind: 'fencing', atMs: ago(190), from: 'offline', to: 'fence' }),
   service(101, 190, 'started', 'fence'),
@@ -99,7 +99,7 @@ describe('timeline page in a browser', function () {
   let facts: TimelineFacts;
   const table = new ListedTable(() => eventTable(facts));
   const post = async (
-    events: readonly FleetEvent[] = story,
+    events: readonly FleetEvent[] = failoverEvents,
     over: Partial<TimelineChoice> = {},
     next: string | null = null,
   ): Promise<void> => {
@@ -224,9 +224,9 @@ describe('timeline page in a browser', function () {
   });
 
   it('adds new events without losing the focus', async () => {
-    await post(story.slice(0, 5), { range: 'week' });
+    await post(failoverEvents.slice(0, 5), { range: 'week' });
     await shown.page.locator('tbody tr').first().focus();
-    await post(story, { range: 'week' });
+    await post(failoverEvents, { range: 'week' });
     assert.equal((await changes()).length, 4);
     assert.equal(
       await shown.page.evaluate('document.activeElement.closest("tbody") !== null'),

@@ -9,7 +9,7 @@ import { requestedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
 import { toStories } from './stories.ts';
-import { storyRows } from './storyRows.ts';
+import { groupRows } from './storyRows.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
 import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
@@ -81,7 +81,7 @@ export function eventTable({ model, choice, snapshot, nowMs }: TimelineFacts): T
       isUnasked: isUnasked(fed, entry),
     };
   };
-  const rows = toStories(shown, choice.guest === null).flatMap((story) => storyRows(story, contextOf));
+  const rows = toStories(shown, choice.guest === null).flatMap((group) => groupRows(group, contextOf));
   const none = entries.length === 0 ? timelinePageMessages.noCluster() : timelinePageMessages.noEvents();
   return {
     id: 'events',

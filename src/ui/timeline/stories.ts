@@ -4,11 +4,11 @@ import type { FeedEvent } from './timelineFeed.ts';
 /** Groups related timeline events, such as all events of one node failure. */
 
 /** The events of one node or guest, from when it leaves a stable state until it reaches one again. */
-export interface Story {
+export interface EventGroup {
   /** Oldest first. A group can consist of a single event. */
   readonly events: readonly [FeedEvent, ...FeedEvent[]];
   /** The groups of the guests that went down with this node. */
-  readonly guests: readonly Story[];
+  readonly guests: readonly EventGroup[];
 }
 
 /** An event that follows within this time joins the group, because Proxmox's lists are polled at different times. */
@@ -39,7 +39,7 @@ const movingTask =
  * @param events oldest first
  * @param isOfGuests whether to nest the guests that went down with a node under that node's group
  */
-export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): Story[] {
+export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): EventGroup[] {
   const drafts: Draft[] = [];
   const open = new Map<string, Draft>();
   for (const fed of events) {
@@ -57,7 +57,7 @@ export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): St
       draft.moving.add(event.subject);
     else draft.moving.delete(event.subject);
   }
-  const stories = drafts.flatMap(({ events: own }): Story[] =>
+  const stories = drafts.flatMap(({ events: own }): EventGroup[] =>
     own.some(({ event }) => isState(event))
       ? [{ events: own, guests: [] }]
       : own.map((fed) => ({ events: [fed], guests: [] })),
@@ -89,28 +89,28 @@ export function isState({ subject }: FleetEvent): boolean {
 }
 
 /** Moves the groups of guests that went down with a node under that node's group. */
-function withGuests(stories: readonly Story[]): Story[] {
-  const losses = new Map<string, { readonly story: Story; readonly guests: Story[] }[]>();
-  for (const story of stories) {
-    const lost = story.events.find(
+function withGuests(stories: readonly EventGroup[]): EventGroup[] {
+  const losses = new Map<string, { readonly group: EventGroup; readonly guests: EventGroup[] }[]>();
+  for (const group of stories) {
+    const lost = group.events.find(
       ({ event }) => event.subject.startsWith('node:') && movingStates.has(event.to),
     );
     if (lost === undefined) continue;
     const key = `${lost.connectionId}.${lost.event.cluster}.${lost.event.node}`;
-    losses.set(key, [...(losses.get(key) ?? []), { story, guests: [] }]);
+    losses.set(key, [...(losses.get(key) ?? []), { group, guests: [] }]);
   }
-  const rest = stories.filter((story) => {
-    const lost = story.events.find(({ event }) => event.vmid !== null && lostWithNode.has(event.to));
+  const rest = stories.filter((group) => {
+    const lost = group.events.find(({ event }) => event.vmid !== null && lostWithNode.has(event.to));
     if (lost === undefined) return true;
     const { connectionId, event } = lost;
     const loss = losses
       .get(`${connectionId}.${event.cluster}.${event.node}`)
-      ?.findLast((each) => each.story.events[0].event.atMs <= event.atMs);
-    loss?.guests.push(story);
+      ?.findLast((each) => each.group.events[0].event.atMs <= event.atMs);
+    loss?.guests.push(group);
     return loss === undefined;
   });
-  const guestsOf = new Map([...losses.values()].flat().map(({ story, guests }) => [story, guests]));
-  return rest.map((story) => ({ ...story, guests: guestsOf.get(story) ?? [] }));
+  const guestsOf = new Map([...losses.values()].flat().map(({ group, guests }) => [group, guests]));
+  return rest.map((group) => ({ ...group, guests: guestsOf.get(group) ?? [] }));
 }
 
 const lostWithNode: ReadonlySet<string | null> = new Set(['nodeLost', 'fence']);

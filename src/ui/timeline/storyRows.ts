@@ -4,7 +4,7 @@ import type { TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { eventRow, type RowContext, stateAfter, stateBefore, tellingRow } from './eventRows.ts';
-import { isState, type Story } from './stories.ts';
+import { isState, type EventGroup } from './stories.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
@@ -14,18 +14,18 @@ import { timelinePageMessages } from './timelinePageMessages.ts';
 export type ContextOf = (fed: FeedEvent, id: string, partOf: string | null) => RowContext;
 
 /** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
-export function storyRows(story: Story, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
-  const [first, ...others] = story.events;
+export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
+  const [first, ...others] = group.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
-  if (others.length === 0 && story.guests.length === 0)
+  if (others.length === 0 && group.guests.length === 0)
     return [eventRow(first.event, contextOf(first, id, partOf))];
-  const reported = summaryOf(story, (fed) => contextOf(fed, id, partOf).isUnasked);
+  const reported = summaryOf(group, (fed) => contextOf(fed, id, partOf).isUnasked);
   return [
     tellingRow(reported.about, contextOf(first, id, partOf), reported),
-    ...story.events.map((fed) =>
+    ...group.events.map((fed) =>
       eventRow(fed.event, contextOf(fed, `step:${fed.connectionId}.${fed.event.id}`, id)),
     ),
-    ...story.guests.flatMap((guest) => storyRows(guest, contextOf, id)),
+    ...group.guests.flatMap((guest) => groupRows(guest, contextOf, id)),
   ];
 }
 
@@ -51,7 +51,7 @@ const brokenStates: ReadonlySet<string | null> = new Set(['error', 'io-error', '
 /** States in which HA has not finished recovery, or has failed. */
 const openStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
 
-function summaryOf({ events, guests }: Story, isUnasked: (fed: FeedEvent) => boolean): Summary {
+function summaryOf({ events, guests }: EventGroup, isUnasked: (fed: FeedEvent) => boolean): Summary {
   const [{ event: first }] = events;
   const states = events.filter(({ event }) => isState(event));
   const run = states.filter(({ event }) => event.kind === 'guest');
@@ -103,12 +103,12 @@ function isLoss({ to }: FleetEvent): boolean {
 }
 
 /** Whether a node announced a reboot or shutdown. */
-function isPlanned(events: Story['events']): boolean {
+function isPlanned(events: EventGroup['events']): boolean {
   return events.some(({ event }) => event.to === 'restarting' || event.to === 'shuttingDown');
 }
 
 /** Appends how many of a node's guests are down or running again. */
-function withGuestCounts(change: string, guests: readonly Story[]): string {
+function withGuestCounts(change: string, guests: readonly EventGroup[]): string {
   if (guests.length === 0) return change;
   const down = guests.filter(({ events }) => {
     const last = events.findLast(({ event }) => isState(event))?.event;

@@ -31,7 +31,7 @@ describe('a process that is killed during a deletion', () => {
   const tom = actorNamed('tom', ['view', 'authorize_deletion_request']);
 
   /** Executes an approved request in a process that dies after `contacts` I/O calls, then lets another take over. */
-  const story = async (contacts: number, diesAfter: boolean) => {
+  const scenario = async (contacts: number, diesAfter: boolean) => {
     const clock = new FakeClock();
     const world = {
       cluster: worldOf(clock),
@@ -62,7 +62,7 @@ describe('a process that is killed during a deletion', () => {
       const ends = new Map<string, number>();
       let contacts = 0;
       for (; ; contacts += 1) {
-        const { died, record, destroys, world } = await story(contacts, diesAfter);
+        const { died, record, destroys, world } = await scenario(contacts, diesAfter);
         if (!died) break;
         const where = `killed at I/O call ${contacts}`;
         const isGone = !(world.cluster.answers.get('/cluster/resources') as { vmid?: number }[]).some(

@@ -13,7 +13,7 @@ const steps = {
 
 describe('an audit log entry whose process was killed', () => {
   /** Requests, approves and rejects in a process that dies after `contacts` I/O calls, then lets two others clean up. */
-  const story = async (contacts: number, diesAfter: boolean) => {
+  const scenario = async (contacts: number, diesAfter: boolean) => {
     const clock = new FakeClock();
     const { cluster } = new DeletionHarness();
     const world = { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
@@ -41,7 +41,7 @@ describe('an audit log entry whose process was killed', () => {
       const ends = new Set<string>();
       let wasOpen = 0;
       for (let contacts = 0; ; contacts += 1) {
-        const { died, early, world } = await story(contacts, diesAfter);
+        const { died, early, world } = await scenario(contacts, diesAfter);
         if (!died) break;
         wasOpen += early;
         const where = `killed at I/O call ${contacts}`;

@@ -6,7 +6,7 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, lost } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { killedStory, startProcess, type World } from './mortalProcess.ts';
+import { runKilledScenario, startProcess, type World } from './mortalProcess.ts';
 
 const pinned = { type: 'node-affinity', nodes: [{ name: 'pve1' }], resources: ['vm:105'] };
 const steps = [
@@ -39,8 +39,8 @@ const mira = actorNamed('mira');
 const command = { runUuid: 'run-1', steps, atOnce: 1 };
 
 describe('a process that is killed during HA operations', () => {
-  const story = (contacts: number, diesAfter: boolean) =>
-    killedStory(
+  const scenario = (contacts: number, diesAfter: boolean) =>
+    runKilledScenario(
       worldOf(new FakeClock()),
       { contacts, diesAfter, rounds: 10, taskPauseMs: 5_000 },
       (service) => service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
@@ -51,7 +51,7 @@ describe('a process that is killed during HA operations', () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
-        const { died, world, run } = await story(contacts, diesAfter);
+        const { died, world, run } = await scenario(contacts, diesAfter);
         if (!died) break;
         const { cluster, journal } = world;
         const where = `killed at I/O call ${contacts}`;

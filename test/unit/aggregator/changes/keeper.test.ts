@@ -42,14 +42,14 @@ describe('the cleanup scheduler', () => {
   });
 
   describe('when the node of a destroy stays unreachable', () => {
-    const story = async (): Promise<void> => {
+    const scenario = async (): Promise<void> => {
       await harness.approved();
       await harness.service.executor.execute(1, tom, target);
       harness.taskIs(lost());
     };
 
     it('reports an unknown result after a timeout, which unblocks the guest', async () => {
-      await story();
+      await scenario();
       await harness.clock.advance(14 * minute);
       assert.equal((await harness.record()).state, 'executing');
       await harness.clock.advance(2 * minute);
@@ -68,14 +68,14 @@ describe('the cleanup scheduler', () => {
     });
 
     it('reports success when the VMID is free', async () => {
-      await story();
+      await scenario();
       harness.cluster.change(105, null);
       await harness.clock.advance(16 * minute);
       assert.equal((await harness.record()).state, 'succeeded');
     });
 
     it('keeps waiting while the whole cluster is unreachable', async () => {
-      await story();
+      await scenario();
       harness.cluster.set('/cluster/nextid?vmid=105', lost());
       await harness.clock.advance(60 * minute);
       assert.equal((await harness.record()).state, 'executing');

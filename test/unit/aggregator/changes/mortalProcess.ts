@@ -100,7 +100,7 @@ interface KilledOptions {
 }
 
 /** Starts work in a process that dies after a number of I/O calls, then lets another take over. */
-export async function killedStory(
+export async function runKilledScenario(
   world: World,
   { contacts, diesAfter, rounds, taskPauseMs }: KilledOptions,
   begin: (service: IntentService) => Promise<unknown>,

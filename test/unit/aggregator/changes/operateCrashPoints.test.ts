@@ -7,7 +7,7 @@ import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { killedStory, Mortal, startProcess, type World } from './mortalProcess.ts';
+import { runKilledScenario, Mortal, startProcess, type World } from './mortalProcess.ts';
 
 const steps = [
   { verb: 'start', vmid: 105 },
@@ -49,8 +49,8 @@ describe('a process that is killed during guest operations', () => {
   const mira = actorNamed('mira');
 
   const command = { runUuid: 'run-1', steps, atOnce: 1 };
-  const story = (contacts: number, diesAfter: boolean) =>
-    killedStory(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4 }, (service) =>
+  const scenario = (contacts: number, diesAfter: boolean) =>
+    runKilledScenario(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4 }, (service) =>
       service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
@@ -59,7 +59,7 @@ describe('a process that is killed during guest operations', () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
-        const { died, world, run } = await story(contacts, diesAfter);
+        const { died, world, run } = await scenario(contacts, diesAfter);
         if (!died) break;
         const where = `killed at I/O call ${contacts}`;
         const { cluster, journal } = world;
@@ -154,7 +154,7 @@ describe('an operation in progress when the aggregator is killed', () => {
   });
 
   it('verifies a revert by the pending changes, unless the guest has since started', async () => {
-    const storyOf = async (uptimeS: number | null) => {
+    const runScenario = async (uptimeS: number | null) => {
       const world = worldOf(new FakeClock());
       const { cluster, clock } = world;
       const waits = [{ key: 'cores', value: 2, pending: 4 }];
@@ -167,9 +167,9 @@ describe('an operation in progress when the aggregator is killed', () => {
       await clock.advance(1_000);
       return run.after(15 * 60_000);
     };
-    const [status, , reason] = await storyOf(null);
+    const [status, , reason] = await runScenario(null);
     assert.deepEqual([status, reason], ['failed', 'not_sent']);
-    const [started, words] = await storyOf(5);
+    const [started, words] = await runScenario(5);
     assert.equal(started, 'outcome_unknown');
     assert.match(words ?? '', messagePattern(operationStepMessages.resultUnknown));
   });

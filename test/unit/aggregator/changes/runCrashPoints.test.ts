@@ -3,7 +3,7 @@ import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { killedStory, type World } from './mortalProcess.ts';
+import { runKilledScenario, type World } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
 const diffs: readonly IntentDiff[] = [
@@ -38,8 +38,8 @@ describe('a process that is killed during an apply', () => {
   const mira = actorNamed('mira');
 
   const command = { runUuid: 'run-1', planHash: null, diffs };
-  const story = (contacts: number, diesAfter: boolean) =>
-    killedStory(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4, taskPauseMs: 5_000 }, (service) =>
+  const scenario = (contacts: number, diesAfter: boolean) =>
+    runKilledScenario(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4, taskPauseMs: 5_000 }, (service) =>
       service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
@@ -48,7 +48,7 @@ describe('a process that is killed during an apply', () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
-        const { died, world, run } = await story(contacts, diesAfter);
+        const { died, world, run } = await scenario(contacts, diesAfter);
         if (!died) break;
         const where = `killed at I/O call ${contacts}`;
         const { cluster, store, journal } = world;
