@@ -6,7 +6,7 @@ import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { modelConnections } from './connections/modelConnections.ts';
 import { WriteFeature } from './deletion/writeFeature.ts';
 import { FindingsFeature } from './findings/findingsFeature.ts';
-import { SurvivalFeature } from './foresight/survivalFeature.ts';
+import { FailureToleranceFeature } from './foresight/survivalFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
 import { NetBoxFeature } from './inventory/netboxFeature.ts';
 import { NotificationFeature } from './notices/noticeFeature.ts';
@@ -55,7 +55,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const intent = owned.add(new IntentFeature(services, pages));
   const write = owned.add(new WriteFeature(services));
   const netbox = owned.add(new NetBoxFeature(services));
-  owned.add(new SurvivalFeature(services));
+  owned.add(new FailureToleranceFeature(services));
   owned.add(new NotificationFeature(services, (clusterId) => isWatching(pages, clusterId)));
   owned.add(new FindingsFeature(services));
   owned.add(registerCommands(services, { pages, treeView, intent, write, netbox }));

@@ -11,7 +11,7 @@ import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages
 import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { upkeepAlarmMessages } from '../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { SurvivalWatch } from '../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../src/domain/prediction/survivalWatch.ts';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
@@ -42,7 +42,7 @@ function openConsole({ collector }: Service, isOtherBroken: boolean) {
     { ...common, id: 'own', name: 'own', connection },
     ...(isOtherBroken ? [{ ...common, id: 'frankfurt', name: 'Frankfurt', connection: other }] : []),
   ]);
-  const watch = new SurvivalWatch(model, systemClock);
+  const watch = new PredictionMonitor(model, systemClock);
   const tree = createFleetTree(model, systemClock);
   const subscription = collector.onDidChange(() => connection.show(collector.snapshot(), systemClock.now()));
   return {

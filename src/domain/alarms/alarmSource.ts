@@ -3,7 +3,7 @@ import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { Health } from '../model/judgement.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
-import type { Survival } from '../states/survival.ts';
+import type { FailureTolerance } from '../states/survival.ts';
 
 /** The part of the fleet model that the alarm rules read. */
 export interface AlarmSource extends JoinedRecords {
@@ -11,7 +11,7 @@ export interface AlarmSource extends JoinedRecords {
   context(clusterId: string, nowMs?: number): ClusterContext | undefined;
   lastKnown(clusterId: string): LastKnownReason;
   findings(clusterId: string): readonly Finding[] | undefined;
-  survival(clusterId: string): Survival | undefined;
+  failureTolerance(clusterId: string): FailureTolerance | undefined;
   health(id: string): Health | undefined;
   lossOf(nodeId: string): NodeLoss | undefined;
   /** Returns the names of the offline nodes. */

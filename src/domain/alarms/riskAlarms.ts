@@ -119,17 +119,17 @@ const misplaced: ReadonlySet<FindingCode> = new Set(['apart-together', 'together
 
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
 function spareAlarms({ source, entry, hasLostNodes }: AlarmContext): Alarm[] {
-  const survival = source.survival(entry.id);
-  if (survival === undefined || !isProblemTone(survival.tone) || hasLostNodes) return [];
+  const tolerance = source.failureTolerance(entry.id);
+  if (tolerance === undefined || !isProblemTone(tolerance.tone) || hasLostNodes) return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
   return [
     clusterAlarm(entry, {
       kind: 'noSpare',
       tone: 'warn',
-      icon: survival.icon,
-      what: { code: survival.code, params: survival.params, text: survival.badge },
-      meaning: [survival.explanation, ...survival.stranded].map((text) => plainText(text, 300)).join(' '),
-      nextStep: survival.nextStep ?? '',
+      icon: tolerance.icon,
+      what: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },
+      meaning: [tolerance.explanation, ...tolerance.stranded].map((text) => plainText(text, 300)).join(' '),
+      nextStep: tolerance.nextStep ?? '',
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
   ];

@@ -33,7 +33,7 @@ import { Touched } from '../model/touchedRecords.ts';
 import { memoriesOf } from '../model/unreadParts.ts';
 import { type ShutdownMode, withoutQuorum } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
-import type { Survival } from '../states/survival.ts';
+import type { FailureTolerance } from '../states/survival.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
@@ -181,14 +181,14 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
    * Returns whether the cluster tolerates the failure of any one node; `undefined` until computed, and for a
    * standalone node.
    */
-  survival(clusterId: string): Survival | undefined {
-    return this.#notes.survival(clusterId, this.lastKnown(clusterId));
+  failureTolerance(clusterId: string): FailureTolerance | undefined {
+    return this.#notes.failureTolerance(clusterId, this.lastKnown(clusterId));
   }
 
   /** Stores the failure tolerance of a cluster; `null` if it does not apply. */
-  setSurvival(clusterId: string, state: Survival | null): void {
+  setFailureTolerance(clusterId: string, state: FailureTolerance | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    if (this.#notes.noteSurvival(clusterId, state)) this.#publishChanged([clusterId]);
+    if (this.#notes.setFailureTolerance(clusterId, state)) this.#publishChanged([clusterId]);
   }
 
   /** Returns the drain progress of a node in maintenance mode; `undefined` for other nodes and until computed. */

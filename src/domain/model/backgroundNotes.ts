@@ -2,7 +2,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { lastKnownState } from '../states/states.ts';
-import { type Survival, withUnknownBadge } from '../states/survival.ts';
+import { type FailureTolerance, withUnknownBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
 import type { RecoveryPrediction } from './lossFates.ts';
 import type { NetBoxNote } from './netboxNote.ts';
@@ -13,7 +13,7 @@ import type { WritePermissions } from './rights.ts';
  * guest. They are deleted with their record, so a record that reappears starts without stale results.
  */
 export class BackgroundNotes {
-  readonly #survival = new Map<string, Survival>();
+  readonly #failureTolerance = new Map<string, FailureTolerance>();
   readonly #findings = new Map<
     string,
     { readonly reported: readonly Finding[]; readonly asOf: LastKnownReason }
@@ -24,18 +24,18 @@ export class BackgroundNotes {
   readonly #permissions = new Map<string, WritePermissions>();
 
   /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
-  survival(clusterId: string, asOf: LastKnownReason): Survival | undefined {
-    const state = this.#survival.get(clusterId);
+  failureTolerance(clusterId: string, asOf: LastKnownReason): FailureTolerance | undefined {
+    const state = this.#failureTolerance.get(clusterId);
     if (state === undefined || asOf === null) return state;
     return withUnknownBadge(lastKnownState(state));
   }
 
   /** Stores the failure tolerance (`null` if it does not apply), and returns whether it changed. */
-  noteSurvival(clusterId: string, state: Survival | null): boolean {
-    const before = this.#survival.get(clusterId) ?? null;
+  setFailureTolerance(clusterId: string, state: FailureTolerance | null): boolean {
+    const before = this.#failureTolerance.get(clusterId) ?? null;
     if (JSON.stringify(before) === JSON.stringify(state)) return false;
-    if (state === null) this.#survival.delete(clusterId);
-    else this.#survival.set(clusterId, state);
+    if (state === null) this.#failureTolerance.delete(clusterId);
+    else this.#failureTolerance.set(clusterId, state);
     return true;
   }
 
@@ -44,8 +44,8 @@ export class BackgroundNotes {
    * recomputed.
    */
   withdrawPromise(clusterId: string): void {
-    const state = this.#survival.get(clusterId);
-    if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#survival.delete(clusterId);
+    const state = this.#failureTolerance.get(clusterId);
+    if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#failureTolerance.delete(clusterId);
   }
 
   /** Returns the findings of a cluster, unless its data has become stale or current since they were computed. */
@@ -134,7 +134,7 @@ export class BackgroundNotes {
 
   /** Deletes everything stored for a connection, cluster or node that was removed. */
   forget(id: string): void {
-    this.#survival.delete(id);
+    this.#failureTolerance.delete(id);
     this.#findings.delete(id);
     this.#drains.delete(id);
     this.#recoveryPredictions.delete(id);

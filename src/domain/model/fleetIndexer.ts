@@ -149,7 +149,7 @@ export class FleetIndexer {
     if (this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     if (!hasMembershipChanged) return;
     if (this.losses.has(id)) this.#notes.withdrawPromise(clusterId);
-    else this.#notes.noteSurvival(clusterId, null);
+    else this.#notes.setFailureTolerance(clusterId, null);
     touched.membersOn(model, id, clusterId);
   }
 

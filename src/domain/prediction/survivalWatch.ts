@@ -6,7 +6,7 @@ import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/lossFates.ts';
-import { nodesToLose, survivalState } from '../states/survival.ts';
+import { nodesToLose, evaluateFailureTolerance } from '../states/survival.ts';
 import { DecidingRecords } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
 import { clusterSnapshotOf } from './pictureOf.ts';
@@ -31,7 +31,7 @@ function predictRecovery(snapshot: ClusterSnapshot, lost: readonly string[]): Re
  * Keeps the failure tolerance, drain progress and recovery predictions of every cluster up to date. It simulates one
  * node failure per background task, and starts again after a relevant change.
  */
-export class SurvivalWatch implements Disposable {
+export class PredictionMonitor implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
   /** The pending task of each cluster that is being evaluated or is scheduled. */
@@ -85,7 +85,7 @@ export class SurvivalWatch implements Disposable {
     this.#model.setDrains(clusterId, drainsOf(snapshot));
     this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, this.#model.lostNodes(clusterId)));
     if (snapshot.cluster.mode === 'cluster') this.#foresee(clusterId, snapshot);
-    else this.#finish(clusterId, () => this.#model.setSurvival(clusterId, null));
+    else this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
   }
 
   /**
@@ -100,10 +100,10 @@ export class SurvivalWatch implements Disposable {
     const step = (): void => {
       const node = nodes[foreseen.length];
       if (node === undefined) {
-        const state = survivalState(foreseen, unreportedInputs(snapshot));
+        const state = evaluateFailureTolerance(foreseen, unreportedInputs(snapshot));
         const restMs = state.tone === 'ok' ? 0 : restPerWork * (this.#clock.monotonicMs() - startedMs);
         this.#rests.set(clusterId, Math.max(settleMs, restMs));
-        this.#finish(clusterId, () => this.#model.setSurvival(clusterId, state));
+        this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
         return;
       }
       // Preparing a large snapshot takes a task of its own.

@@ -16,7 +16,7 @@ export function nodesToLose({ nodes }: ClusterSnapshot): string[] {
 }
 
 /** Whether a cluster tolerates the failure of any one node. The label answers that question: "Yes", "No (…)". */
-export interface Survival extends StateView {
+export interface FailureTolerance extends StateView {
   /** A summary for the cluster's row: "Tolerates one node failure", "2 guests down if pve3 fails". */
   readonly badge: string;
   /** The badge for a table column whose heading already mentions a node failure. */
@@ -28,15 +28,15 @@ export interface Survival extends StateView {
 const strandedShown = 3;
 
 /** The badge for a cluster whose failover cannot be predicted. */
-export const unknownSurvivalBadge = messages.unknownBadge();
+export const unknownToleranceBadge = messages.unknownBadge();
 
-function withBadge(state: StateView, badge: string, stranded: readonly string[] = []): Survival {
+function withBadge(state: StateView, badge: string, stranded: readonly string[] = []): FailureTolerance {
   return { ...state, badge, shortBadge: badge, stranded };
 }
 
 /** Adds the "unknown" badge to a state that explains why failover cannot be predicted. */
-export function withUnknownBadge(state: StateView): Survival {
-  return withBadge(state, unknownSurvivalBadge);
+export function withUnknownBadge(state: StateView): FailureTolerance {
+  return withBadge(state, unknownToleranceBadge);
 }
 
 const disarmed = withBadge(
@@ -65,7 +65,7 @@ interface Loss {
  *
  * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
  */
-export function survivalState(predictions: readonly WhatIf[], gaps: readonly string[]): Survival {
+export function evaluateFailureTolerance(predictions: readonly WhatIf[], gaps: readonly string[]): FailureTolerance {
   if (predictions.length === 0) return unknown(messages.noNodeOnline());
   const losses = predictions.flatMap((foreseen): Loss[] => {
     const node = plainText(foreseen.lost[0] ?? '', 40);
@@ -132,7 +132,7 @@ function firstItems(items: readonly string[]): string {
 }
 
 /** Returns the result for a cluster where every resource has an eligible node, but memory may run out. */
-function shortOfMemoryState(tight: readonly { readonly without: string; readonly node: string }[]): Survival {
+function shortOfMemoryState(tight: readonly { readonly without: string; readonly node: string }[]): FailureTolerance {
   const shortages = tight.map(({ without, node }) => ({ target: plainText(node, 40), node: without }));
   const label = messages.lowMemory.message({
     targets: firstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
@@ -181,6 +181,6 @@ function unsureOf(predictions: readonly WhatIf[]): string | null {
   return messages.uncertainStarts({ count: unsure.length, sid: first.sid, reason: first.why ?? '' });
 }
 
-function unknown(why: string): Survival {
+function unknown(why: string): FailureTolerance {
   return withUnknownBadge(notReportedState(why));
 }

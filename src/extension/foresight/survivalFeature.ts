@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Services } from '../services.ts';
 
 /** Predicts the effect of each node's failure in the background. The code is loaded when the first cluster appears. */
-export class SurvivalFeature implements Disposable {
+export class FailureToleranceFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
 
@@ -25,7 +25,7 @@ export class SurvivalFeature implements Disposable {
   }
 
   async #watch(): Promise<void> {
-    const { SurvivalWatch } = await import('../../domain/prediction/survivalWatch.ts');
+    const { PredictionMonitor: SurvivalWatch } = await import('../../domain/prediction/survivalWatch.ts');
     this.#owned.add(new SurvivalWatch(this.#services.model, systemClock));
   }
 }

@@ -10,7 +10,7 @@ import { tlsState } from '../../domain/states/freshnessStates.ts';
 import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
-import type { Survival } from '../../domain/states/survival.ts';
+import type { FailureTolerance } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
@@ -47,7 +47,7 @@ export function cardGroup(
     cards: [
       quorumCard(context),
       attentionCard(model, entry, context, nowMs),
-      ...(entry.record.mode === 'cluster' ? [survivalCard(context, entry.id, model.survival(entry.id))] : []),
+      ...(entry.record.mode === 'cluster' ? [failureToleranceCard(context, entry.id, model.failureTolerance(entry.id))] : []),
       stackCard(model, entry, context),
       managerCard(context),
       clusterCard(model, entry, context),
@@ -159,7 +159,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
 }
 
 /** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
-function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival?: Survival): ClusterCard {
+function failureToleranceCard({ lastKnown }: ClusterContext, clusterId: string, tolerance?: FailureTolerance): ClusterCard {
   const unforeseen =
     lastKnown === null
       ? stateView(haStatusMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
@@ -173,8 +173,8 @@ function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival
     id: 'survival',
     title: haStatusMessages.failureTolerance(),
     // The What If button replaces the next step.
-    state: survival === undefined ? unforeseen : { ...withLabel(survival, survival.badge), nextStep: null },
-    facts: (lastKnown === null ? whySurvival(survival) : [unforeseen.explanation]).map((value) => ({
+    state: tolerance === undefined ? unforeseen : { ...withLabel(tolerance, tolerance.badge), nextStep: null },
+    facts: (lastKnown === null ? failureToleranceDetails(tolerance) : [unforeseen.explanation]).map((value) => ({
       label: '',
       value,
     })),
@@ -183,9 +183,9 @@ function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival
 }
 
 /** Returns the guests that would stay down, or the reason why no prediction is possible. */
-function whySurvival(survival: Survival | undefined): readonly string[] {
-  if (survival === undefined) return [];
-  return survival.tone === 'unknown' ? [survival.explanation] : survival.stranded;
+function failureToleranceDetails(tolerance: FailureTolerance | undefined): readonly string[] {
+  if (tolerance === undefined) return [];
+  return tolerance.tone === 'unknown' ? [tolerance.explanation] : tolerance.stranded;
 }
 
 /** Descriptions of how each HA scheduler compares nodes. */

@@ -274,7 +274,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
         : String(record.margin).replace('-', '\\-'),
     isStandalone
       ? '–'
-      : escapeMarkdown(model.survival(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
+      : escapeMarkdown(model.failureTolerance(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
     escapeMarkdown(stateText(context.fencing, nowMs)),
     seenBy(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),

@@ -8,7 +8,7 @@ import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fle
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { clusterRejection, connectionStateView } from '../../domain/states/freshnessStates.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
-import type { Survival } from '../../domain/states/survival.ts';
+import type { FailureTolerance } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { offTags } from '../operations/offWords.ts';
 import { unfitForCluster, unfitTags } from '../operations/unfitVerbs.ts';
@@ -44,7 +44,7 @@ export function clusterRow(
       id: entry.id,
       label,
       facts: clusterFacts(model, context, entry.id, nowMs),
-      spokenFact: spokenSurvival(model.survival(entry.id)),
+      spokenFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
       icon: state.icon,
       tone: state.tone,
       isMemory,
@@ -101,16 +101,16 @@ function clusterFacts(
     cluster.duplicateOf === null
       ? null
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
-  const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
+  const tolerance = lastKnown === null ? (model.failureTolerance(clusterId)?.badge ?? null) : null;
   const [persistent] = alarms;
-  return [quorum.label, duplicate, size, late, persistent === undefined ? survival : rowHeadline(persistent, nowMs)];
+  return [quorum.label, duplicate, size, late, persistent === undefined ? tolerance : rowHeadline(persistent, nowMs)];
 }
 
 /** Returns the failure tolerance for screen readers. */
-function spokenSurvival(survival: Survival | undefined): string | null {
-  if (survival === undefined) return null;
+function accessibleFailureTolerance(tolerance: FailureTolerance | undefined): string | null {
+  if (tolerance === undefined) return null;
   return treeMessages.accessibleTolerance({
-    tolerance: survival.tone === 'unknown' ? commonMessages.unknown() : survival.label,
+    tolerance: tolerance.tone === 'unknown' ? commonMessages.unknown() : tolerance.label,
   });
 }
 

@@ -153,7 +153,7 @@ function clusterLines(
       haStatusMessages.quorumDevice(),
       cluster.quorum.state === 'standalone' ? undefined : context.device.label,
     ],
-    [treeTooltipMessages.toleratesNodeFailure(), model.survival(clusterId)?.label],
+    [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
     [haStatusMessages.manager(), context.master.label],
     [haStatusMessages.haStack(), stateText(context.fencing, nowMs)],
     [haStatusMessages.alarms(), troubles.length === 0 ? undefined : troubles.join('; ')],

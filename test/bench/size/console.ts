@@ -6,7 +6,7 @@ import { createFleetConnection } from '../../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../../src/client/httpTransport.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
-import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../../src/domain/prediction/survivalWatch.ts';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { beginUsage } from './usage.ts';
@@ -35,7 +35,7 @@ const drawTree = (): void => {
 tree.onDidChange(drawTree);
 model.onDidChange(() => summarizeQuorum(model, systemClock.now()));
 model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
-new SurvivalWatch(model, systemClock);
+new PredictionMonitor(model, systemClock);
 new FindingsWatch(model, systemClock, () => 60_000);
 drawTree();
 const beganAtMs = beginUsage();

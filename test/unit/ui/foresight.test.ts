@@ -5,10 +5,10 @@ import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
 import { snapshotForPrediction } from '../../../src/domain/prediction/pictureOf.ts';
-import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../../src/domain/prediction/survivalWatch.ts';
 import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
-import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
+import { nodesToLose, evaluateFailureTolerance } from '../../../src/domain/states/survival.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
@@ -32,7 +32,7 @@ import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 
 const stateOf = (snapshot: ReturnType<typeof pictureWith>) =>
-  survivalState(
+  evaluateFailureTolerance(
     nodesToLose(snapshot).map((node) => whatIf(snapshot, [node])),
     unreportedInputs(snapshot),
   );
@@ -115,7 +115,7 @@ describe('node failure tolerance', () => {
       cluster: { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, consecutiveFailures: 1 } },
     });
     assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'held']);
-    assert.equal(survivalState([], []).tone, 'unknown');
+    assert.equal(evaluateFailureTolerance([], []).tone, 'unknown');
   });
 
   it('is unknown if a list is missing or incomplete', () => {
@@ -152,7 +152,7 @@ describe('node failure tolerance', () => {
       stateOf(few).badge,
       failureToleranceMessages.quorumLossOfSeveralBadge({ node: 'pve1', others: 1 }),
     );
-    assert.equal(survivalState([], []).badge, unknownBadge);
+    assert.equal(evaluateFailureTolerance([], []).badge, unknownBadge);
   });
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
@@ -190,18 +190,18 @@ describe('node failure tolerance', () => {
       guests: [...guests],
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-    const watch = new SurvivalWatch(model, clock);
+    const watch = new PredictionMonitor(model, clock);
     const [{ id } = { id: '' }] = model.clusters();
-    assert.equal(model.survival(id), undefined);
+    assert.equal(model.failureTolerance(id), undefined);
     await clock.advance(2_000);
-    assert.equal(model.survival(id)?.code, failureToleranceMessages.tolerated.code);
+    assert.equal(model.failureTolerance(id)?.code, failureToleranceMessages.tolerated.code);
     connection.change({ rules: [strict] });
     await clock.advance(3_000);
-    assert.equal(model.survival(id)?.label, notTolerated(noEligibleNode('pve3')));
+    assert.equal(model.failureTolerance(id)?.label, notTolerated(noEligibleNode('pve3')));
     const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     connection.change({ guests: [guest(102, 'pve2', { ties: local })] });
     await clock.advance(3_000);
-    assert.equal(model.survival(id)?.label, notTolerated(cannotStart('pve2'), noEligibleNode('pve3')));
+    assert.equal(model.failureTolerance(id)?.label, notTolerated(cannotStart('pve2'), noEligibleNode('pve3')));
     // Changes that arrive during a calculation trigger the next one, however frequent they are.
     for (let vmid = 110; vmid < 120; vmid += 1) {
       connection.change({ guests: [guest(vmid, 'pve1')] });
@@ -209,7 +209,7 @@ describe('node failure tolerance', () => {
     }
     connection.change({ rules: [{ ...strict, disabled: true }], guests: [guest(102, 'pve2')] });
     await clock.advance(6_000);
-    assert.equal(model.survival(id)?.code, failureToleranceMessages.tolerated.code);
+    assert.equal(model.failureTolerance(id)?.code, failureToleranceMessages.tolerated.code);
     watch.dispose();
     model.dispose();
     assert.equal(clock.pendingTimers, 0);
@@ -240,7 +240,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
       guests: guests.map((one) => (one.vmid === 101 ? { ...one, ties } : one)),
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-    const watch = new SurvivalWatch(model, busy);
+    const watch = new PredictionMonitor(model, busy);
     for (let vmid = 1_000; vmid < 1_120; vmid += 1) {
       connection.change({ guests: [guest(vmid, 'pve1')] });
       await clock.advance(1_000);
@@ -463,7 +463,7 @@ describe('a drain in the tree', () => {
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const label = (): string | undefined => model.state('node:c0.prod/pve3')?.label;
     assert.equal(label(), nodeStateMessages.draining({ count: 2 }));
-    const watch = new SurvivalWatch(model, clock);
+    const watch = new PredictionMonitor(model, clock);
     const gpu = rule('gpu', {
       kind: 'nodeAffinity',
       nodes: [{ name: 'pve3', priority: 0 }],

@@ -1,6 +1,6 @@
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { alarmHeadline } from '../../../../src/domain/alarms/alarmText.ts';
-import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../../../src/domain/prediction/survivalWatch.ts';
 import {
   buildCluster,
   buildGuest,
@@ -39,7 +39,7 @@ export async function openAlarms(
 ) {
   const bench = openModel({ c0: first }, { kind });
   const { clock, model } = bench;
-  const watch = new SurvivalWatch(model, clock);
+  const watch = new PredictionMonitor(model, clock);
   await clock.advance(3_000);
   const clusterId = 'cluster:c0.prod';
   return {

@@ -16,7 +16,7 @@ import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessag
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
-import { type Survival, withUnknownBadge } from '../../../../src/domain/states/survival.ts';
+import { type FailureTolerance, withUnknownBadge } from '../../../../src/domain/states/survival.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -35,7 +35,7 @@ const started = haResourceStateMessages.started();
 const running = guestStateMessages.running();
 const lastSeen = (state: string) => stateMessages.lastSeen({ state });
 
-function toleranceWithTone(tone: Survival['tone']): Survival {
+function toleranceWithTone(tone: FailureTolerance['tone']): FailureTolerance {
   return withUnknownBadge(stateView(failureToleranceMessages.tolerated, tone, 'pass', ''));
 }
 
@@ -292,34 +292,34 @@ describe('fleet model', () => {
     const { connections } = bench.model;
     const id = 'cluster:demo.prod';
 
-    bench.model.setSurvival(id, promise);
+    bench.model.setFailureTolerance(id, promise);
     only(bench).change({}, ['cluster:prod']);
     only(bench).change({ clusters: [buildCluster('prod')] });
-    assert.equal(bench.model.survival(id), undefined);
+    assert.equal(bench.model.failureTolerance(id), undefined);
 
-    bench.model.setSurvival(id, promise);
+    bench.model.setFailureTolerance(id, promise);
     bench.model.setConnections([]);
     bench.model.setConnections(connections);
     assert.ok(bench.model.cluster(id));
-    assert.equal(bench.model.survival(id), undefined);
+    assert.equal(bench.model.failureTolerance(id), undefined);
   });
 
   it('discards only a positive failure tolerance when a node goes offline', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
-    bench.model.setSurvival(id, toleranceWithTone('ok'));
+    bench.model.setFailureTolerance(id, toleranceWithTone('ok'));
     only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
-    assert.equal(bench.model.survival(id), undefined);
-    bench.model.setSurvival(id, toleranceWithTone('warn'));
+    assert.equal(bench.model.failureTolerance(id), undefined);
+    bench.model.setFailureTolerance(id, toleranceWithTone('warn'));
     only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
-    assert.equal(bench.model.survival(id)?.tone, 'warn');
+    assert.equal(bench.model.failureTolerance(id)?.tone, 'warn');
   });
 
   it('reports only the cluster as changed when its failure tolerance changes', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     await bench.clock.advance(300);
     const reported = recordChanges(bench.model);
-    bench.model.setSurvival('cluster:demo.prod', toleranceWithTone('unknown'));
+    bench.model.setFailureTolerance('cluster:demo.prod', toleranceWithTone('unknown'));
     await bench.clock.advance(250);
     assert.deepEqual(
       reported.map(({ changed, contexts }) => [[...changed], [...contexts]]),

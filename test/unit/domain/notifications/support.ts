@@ -3,7 +3,7 @@ import type { NotificationKind } from '../../../../src/domain/alarms/alarmKinds.
 import type { Notification } from '../../../../src/domain/notifications/noticeKinds.ts';
 import { NotificationMonitor } from '../../../../src/domain/notifications/noticeWatch.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
-import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
+import { PredictionMonitor } from '../../../../src/domain/prediction/survivalWatch.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
@@ -49,7 +49,7 @@ export async function openNotificationFixture({
   const off = new Set<NotificationKind>();
   const watched = new Set<string>();
   const notifications: Notification[] = [];
-  const predictions = new SurvivalWatch(model, clock);
+  const predictions = new PredictionMonitor(model, clock);
   const watch = new NotificationMonitor({
     model,
     clock,

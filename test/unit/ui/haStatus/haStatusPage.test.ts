@@ -265,7 +265,7 @@ describe('HA status page', () => {
       `vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`,
     ];
     const label = failureToleranceMessages.notTolerated.message({ failures: 'pve3' });
-    model.setSurvival(prod, {
+    model.setFailureTolerance(prod, {
       ...stateView(label, 'warn', 'warning', ''),
       badge,
       shortBadge: badge,
@@ -276,7 +276,7 @@ describe('HA status page', () => {
       [badge, stranded, { kind: 'whatIf', id: prod }],
     );
     const unreported = notReportedState(failureToleranceMessages.missingInput());
-    model.setSurvival(prod, withUnknownBadge(unreported));
+    model.setFailureTolerance(prod, withUnknownBadge(unreported));
     assert.deepEqual(
       card()?.facts.map(({ value }) => value),
       [unreported.explanation],

@@ -258,11 +258,11 @@ describe('clusters tree', () => {
       failureToleranceMessages.guestsDownBadge({ count: 2, node: 'pve3' }),
     );
     row();
-    bench.model.setSurvival(id, pass);
+    bench.model.setFailureTolerance(id, pass);
     await bench.clock.advance(300);
     assert.equal(row()?.description, facts(quorateLabel(), pass.badge));
     assertIncludes(row()?.accessibleLabel, tolerance(pass.label));
-    bench.model.setSurvival(id, no);
+    bench.model.setFailureTolerance(id, no);
     await bench.clock.advance(300);
     assert.equal(row()?.description, facts(quorateLabel(), no.badge));
     only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
