@@ -47,7 +47,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
       const held: ((listeners: ConsoleListeners) => void)[] = [];
       let listeners: ConsoleListeners | null = null;
       let isLeft = false;
-      const tell = (what: (listeners: ConsoleListeners) => void): void => {
+      const emit = (what: (listeners: ConsoleListeners) => void): void => {
         if (isLeft) return;
         if (listeners === null) held.push(what);
         else what(listeners);
@@ -55,8 +55,8 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
       const http = await client();
       const socket = await http
         .openSocket(routePath(consoleRoutes.console.path, { console_id }), consoleProtocol, {
-          onBytes: (bytes) => tell(({ onBytes }) => onBytes(bytes)),
-          onEnd: (end) => tell(({ onEnd }) => onEnd(reasonOf(end))),
+          onBytes: (bytes) => emit(({ onBytes }) => onBytes(bytes)),
+          onEnd: (end) => emit(({ onEnd }) => onEnd(reasonOf(end))),
         })
         .catch((error: unknown) => {
           // The preceding request succeeded, so the most likely cause is a proxy.

@@ -62,7 +62,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const problems = new SettingProblems(services.logger);
   const apply = (): void => {
     applyConnections(services);
-    problems.tell(services.registry.problems);
+    problems.report(services.registry.problems);
   };
   owned.add(services.registry.onDidChange(apply));
   services.registry.ready.catch((error: unknown) =>

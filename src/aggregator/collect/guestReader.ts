@@ -78,7 +78,7 @@ export class GuestReader<T> implements Disposable {
   #inFlight = 0;
   #lastStartMs = Number.NEGATIVE_INFINITY;
   #timer: Disposable | null = null;
-  #telling: Disposable | null = null;
+  #notifyTimer: Disposable | null = null;
   #disposed = false;
   /** Shared by all clusters. */
   throttle = new GuestReadThrottle();
@@ -140,7 +140,7 @@ export class GuestReader<T> implements Disposable {
     this.#disposed = true;
     this.throttle.note(this, false);
     this.#timer?.dispose();
-    this.#telling?.dispose();
+    this.#notifyTimer?.dispose();
     this.#endWaits();
     this.#endCatchingUp();
   }
@@ -210,7 +210,7 @@ export class GuestReader<T> implements Disposable {
       // Do not restore a guest that was removed during the request.
       if (this.#queue.noteRead(task, typeof rereadMs === 'number' ? rereadMs : rereadMs(value))) {
         this.#entries.set(guest.vmid, { value, readAtMs: clock.now() });
-        this.tellSoon();
+        this.scheduleNotification();
       }
     } catch (error) {
       this.#queue.noteFailure(task, scopeOf(error), (failures, scope) =>
@@ -229,10 +229,10 @@ export class GuestReader<T> implements Disposable {
    * Notifies listeners once reading pauses. Until then the polling rounds pick up new values, because frequent
    * rebuilds are expensive.
    */
-  tellSoon(): void {
+  scheduleNotification(): void {
     if (this.#disposed) return;
-    this.#telling ??= this.#options.clock.setTimeout(() => {
-      this.#telling = null;
+    this.#notifyTimer ??= this.#options.clock.setTimeout(() => {
+      this.#notifyTimer = null;
       if (!this.#isReading) this.#options.changed();
     }, gatherMs);
   }

@@ -35,7 +35,7 @@ export class LocalResourceTracker implements Disposable {
     this.#replicas = new ReplicationPoller({
       get: cache.get,
       clock: cache.clock,
-      changed: () => this.#configs.tellSoon(),
+      changed: () => this.#configs.scheduleNotification(),
       nodesOf: (vmids) => this.#nodesOf(vmids),
     });
   }

@@ -21,7 +21,7 @@ export interface NotificationMonitorOptions {
   readonly settings: NotificationSettings;
   /** Returns whether the cluster's page is visible, in which case no notification is needed. */
   readonly isWatched: (clusterId: string) => boolean;
-  readonly tell: (notification: Notification) => void;
+  readonly notify: (notification: Notification) => void;
 }
 
 /** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
@@ -102,15 +102,15 @@ export class NotificationMonitor implements Disposable {
     const unreadable: [clusterId: string, edge: DueTransition][] = [];
     let nextMs: number | null = null;
     for (const [clusterId, cluster] of this.#clusters) {
-      this.#tellSplit(clusterId, cluster, passedMs);
+      this.#notifyPartition(clusterId, cluster, passedMs);
       const due = cluster.due(passedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
       const fresh = due.transitions.filter((transition) => this.#shouldNotify(clusterId, cluster, transition, passedMs));
       for (const { cell } of due.transitions) cell.accept();
       for (const one of fresh) if (one.transition === 'unreachable') unreadable.push([clusterId, one]);
-      this.#tellCluster(clusterId, cluster, fresh, passedMs);
+      this.#notifyCluster(clusterId, cluster, fresh, passedMs);
     }
-    this.#tellUnreadable(unreadable, passedMs);
+    this.#notifyUnreachable(unreadable, passedMs);
     if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - passedMs));
   }
 
@@ -118,7 +118,7 @@ export class NotificationMonitor implements Disposable {
    * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
    * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
    */
-  #tellSplit(clusterId: string, cluster: ClusterTransitions, passedMs: number): void {
+  #notifyPartition(clusterId: string, cluster: ClusterTransitions, passedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.rising('splitView');
@@ -137,7 +137,7 @@ export class NotificationMonitor implements Disposable {
       cell.accept();
       cluster.reported(transition, passedMs);
     }
-    this.#tell('splitView', { model, entries: [entry], transitions: [split] }, untold);
+    this.#notify('splitView', { model, entries: [entry], transitions: [split] }, untold);
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
@@ -164,7 +164,7 @@ export class NotificationMonitor implements Disposable {
     );
   }
 
-  #tellCluster(clusterId: string, cluster: ClusterTransitions, due: readonly DueTransition[], passedMs: number): void {
+  #notifyCluster(clusterId: string, cluster: ClusterTransitions, due: readonly DueTransition[], passedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     if (entry === undefined || due.length === 0) return;
@@ -175,12 +175,12 @@ export class NotificationMonitor implements Disposable {
       const transitions = byTransition.get(transition);
       // Unreachable clusters are reported together.
       if (transitions === undefined || transition === 'unreachable') continue;
-      this.#tell(transition, { model, entries: [entry], transitions });
+      this.#notify(transition, { model, entries: [entry], transitions });
     }
   }
 
   /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
-  #tellUnreadable(due: readonly (readonly [clusterId: string, edge: DueTransition])[], passedMs: number): void {
+  #notifyUnreachable(due: readonly (readonly [clusterId: string, edge: DueTransition])[], passedMs: number): void {
     const { model } = this.#options;
     const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
     const byConnection = new Map<string, { readonly entries: ClusterEntry[]; readonly transitions: DueTransition[] }>();
@@ -198,16 +198,16 @@ export class NotificationMonitor implements Disposable {
       known.transitions.push(transition);
       byConnection.set(entry.connection.id, known);
     }
-    for (const group of byConnection.values()) this.#tell('unreachable', { model, ...group });
+    for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
   }
 
   /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
-  #tell(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
+  #notify(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
     const { model, entries, transitions } = subject;
     const isAsReported = ({ alarm, cell }: DueTransition): boolean =>
       transition === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
-    this.#options.tell({
+    this.#options.notify({
       kind: transitionRule(transition).kind,
       transition,
       text: notificationText(transition, subject),

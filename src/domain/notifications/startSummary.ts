@@ -16,14 +16,14 @@ export interface StartSummaryOptions {
   readonly clock: Clock;
   readonly settings: Pick<NotificationSettings, 'isOn'>;
   readonly isWatched: (clusterId: string) => boolean;
-  readonly tell: (notification: Notification) => void;
+  readonly notify: (notification: Notification) => void;
 }
 
 /**
  * Shows one notification at startup for all clusters that already have an unacknowledged critical alarm, because
  * those alarms cause no transition.
  */
-export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSummaryOptions): Disposable {
+export function scheduleStartupSummary({ model, clock, settings, isWatched, notify }: StartSummaryOptions): Disposable {
   return clock.setTimeout(() => {
     if (!settings.isOn('start')) return;
     const alarms = model.alarms
@@ -44,7 +44,7 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
     const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
       '; ',
     );
-    tell({
+    notify({
       kind: 'start',
       transition: 'start',
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),

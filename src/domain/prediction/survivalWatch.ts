@@ -114,10 +114,10 @@ export class PredictionMonitor implements Disposable {
     this.#next(clusterId, 0, step);
   }
 
-  #finish(clusterId: string, tell: () => void): void {
+  #finish(clusterId: string, publish: () => void): void {
     this.#steps.delete(clusterId);
     const isOutdated = this.#outdated.delete(clusterId);
-    tell();
+    publish();
     if (isOutdated) this.#settle(clusterId);
   }
 }

@@ -45,7 +45,7 @@ export class TerminalConsole implements vscode.Pseudoterminal {
 
   setDimensions(size: vscode.TerminalDimensions): void {
     this.#size = size;
-    this.#tellSize();
+    this.#sendSize();
   }
 
   handleInput(text: string): void {
@@ -68,11 +68,11 @@ export class TerminalConsole implements vscode.Pseudoterminal {
       onBytes: (bytes) => this.#written.fire(decoder.decode(bytes, { stream: true })),
       onEnd: (why) => this.#end(why),
     });
-    this.#tellSize();
+    this.#sendSize();
     this.#keepOpen();
   }
 
-  #tellSize(): void {
+  #sendSize(): void {
     if (this.#size !== undefined && this.#state === 'open')
       this.#console?.send(sizeFrame(this.#size.columns, this.#size.rows));
   }

@@ -16,7 +16,7 @@ export interface WatchedWork {
   /** Returns the current Proxmox task, if known. */
   readonly task: () => TaskAddress | null;
   readonly progress: {
-    readonly tell: () => { readonly words: string; readonly share: number };
+    readonly read: () => { readonly words: string; readonly share: number };
     readonly onDidChange: Event<void>;
     /** Omitted if the task cannot be canceled. */
     readonly cancel?: () => void;
@@ -38,14 +38,14 @@ export function watchWithProgress(title: string, work: WatchedWork): Promise<'en
         title,
         async (report, token) => {
           let reported = 0;
-          const tell = (): void => {
-            const now = progress.tell();
+          const read = (): void => {
+            const now = progress.read();
             report(now.words, Math.max(0, now.share - reported));
             reported = Math.max(reported, now.share);
           };
-          const changes = progress.onDidChange(tell);
+          const changes = progress.onDidChange(read);
           token.onCancellationRequested(() => progress.cancel?.());
-          tell();
+          read();
           await until;
           changes.dispose();
         },

@@ -19,7 +19,7 @@ export class SettingProblems {
     this.#logger = logger;
   }
 
-  tell(problems: readonly SettingProblem[]): void {
+  report(problems: readonly SettingProblem[]): void {
     const key = JSON.stringify(problems);
     if (key === this.#reported) return;
     this.#reported = key;

@@ -44,7 +44,7 @@ export class RequestNotifier {
       states: new Map(requests.map(({ id, state }) => [id, state])),
     });
     if (before === undefined || before.actor !== me.actor) return [];
-    const tell = (text: string, request: DeletionRequest): Notification => ({
+    const toNotification = (text: string, request: DeletionRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
       text: linkFree(text),
@@ -75,8 +75,8 @@ export class RequestNotifier {
       );
     });
     return [
-      ...(first === undefined ? [] : [tell(requestedText(shown(first), others.length), first)]),
-      ...decided.map((request) => tell(decidedText(shown(request)), request)),
+      ...(first === undefined ? [] : [toNotification(requestedText(shown(first), others.length), first)]),
+      ...decided.map((request) => toNotification(decidedText(shown(request)), request)),
     ];
   }
 }

@@ -129,7 +129,7 @@ function detailText(event: FleetEvent, nowMs: number): string {
 /** Converts an event to a table row. The event's times must already be local. */
 export function eventRow(event: FleetEvent, context: RowContext): TableRow {
   const state = stateAfter(event);
-  return tellingRow(event, context, {
+  return summaryRow(event, context, {
     state: context.isUnasked ? unasked(state) : state,
     change: changeText(event),
     details: detailText(event, context.nowMs),
@@ -142,7 +142,7 @@ function unasked(state: StateView): StateView {
 }
 
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
-export function tellingRow(
+export function summaryRow(
   event: FleetEvent,
   { id, about, unfit, open, partOf, nameOf, nowMs, clusterName }: RowContext,
   {

@@ -3,7 +3,7 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
-import { eventRow, type RowContext, stateAfter, stateBefore, tellingRow } from './eventRows.ts';
+import { eventRow, type RowContext, stateAfter, stateBefore, summaryRow } from './eventRows.ts';
 import { isState, type EventGroup } from './stories.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
@@ -21,7 +21,7 @@ export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: strin
     return [eventRow(first.event, contextOf(first, id, partOf))];
   const reported = summaryOf(group, (fed) => contextOf(fed, id, partOf).isUnasked);
   return [
-    tellingRow(reported.about, contextOf(first, id, partOf), reported),
+    summaryRow(reported.about, contextOf(first, id, partOf), reported),
     ...group.events.map((fed) =>
       eventRow(fed.event, contextOf(fed, `step:${fed.connectionId}.${fed.event.id}`, id)),
     ),

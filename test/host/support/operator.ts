@@ -28,7 +28,7 @@ export async function command(
 ): Promise<string[]> {
   const shownMessages: string[] = [];
   const left = [...picks];
-  const tell = (text: unknown, options: unknown, ...offered: readonly unknown[]) => {
+  const recordMessage = (text: unknown, options: unknown, ...offered: readonly unknown[]) => {
     const detail =
       typeof options === 'object' && options !== null && 'detail' in options ? options.detail : '';
     shownMessages.push(`${text}\n${detail}`);
@@ -51,7 +51,7 @@ export async function command(
     run = () => answering(promptFunction, answer, inner);
   };
   for (const kind of ['showInformationMessage', 'showWarningMessage', 'showErrorMessage'] as const)
-    wrap(kind, tell);
+    wrap(kind, recordMessage);
   wrap('showQuickPick', pick);
   wrap('showInputBox', (options) => line ?? (options as vscode.InputBoxOptions).value);
   await typing(typed, run);

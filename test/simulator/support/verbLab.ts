@@ -183,7 +183,7 @@ function answerDifferences(recording: VerbRecording, result: CallResult): string
   for (const [row, own] of pairs) {
     const name = Array.isArray(wanted) ? ` ${nameOfRow(row as Row)}` : '';
     found.push(...shapeDifferences(shapeOf(row), shapeOf(own ?? null), `data${name}`));
-    for (const key of tellingKeys)
+    for (const key of comparedKeys)
       compare(`${key}${name}`, steady((own as Row | null)?.[key]), steady((row as Row | null)?.[key]));
   }
   return found.filter(
@@ -194,7 +194,7 @@ function answerDifferences(recording: VerbRecording, result: CallResult): string
 type Row = Readonly<Record<string, unknown>>;
 
 /** Fields whose values are compared, not only their kind. */
-const tellingKeys = [
+const comparedKeys = [
   'status',
   'qmpstatus',
   'lock',

@@ -31,7 +31,7 @@ export class OrphanTracker {
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
-  tell(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): string[] {
+  report(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): string[] {
     const unmarked = unmarkedOf(orphans);
     this.forget(requester);
     if (unmarked.length === 0) return [];

@@ -259,7 +259,7 @@ export class StageRunner implements Disposable {
     const isDue = (): boolean => this.#orphanTracker.isDue(request, found());
     // The job's comparison may be outdated by now.
     const fresh = isDue() ? await this.#compare(turn) : null;
-    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#orphanTracker.tell(request, found()) };
+    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
     const due = unmarkedOf(found().orphans);
     const outcome = await this.#write(turn, sweepPlan(due, false, fresh.plan), fresh.run);
     const marked = due.filter(({ id }) =>

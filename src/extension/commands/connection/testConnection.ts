@@ -22,12 +22,12 @@ export async function testConnection(services: Services, argument: unknown): Pro
     },
     { cancellable: true },
   );
-  if (result.state !== 'stopped') await tell(setting, result);
+  if (result.state !== 'stopped') await showResult(setting, result);
 }
 
 type Outcome = Exclude<ProbeResult, { readonly state: 'stopped' }>;
 
-async function tell(setting: ConnectionSetting, result: Outcome): Promise<void> {
+async function showResult(setting: ConnectionSetting, result: Outcome): Promise<void> {
   const lines = resultLines(setting, result);
   const failed = result.state !== 'reached' || result.clusters.some((cluster) => cluster.error !== null);
   const edit = connectionSetupMessages.editButton();

@@ -65,7 +65,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
       return now === undefined ? null : taskOfRequest(address.connectionId, now);
     },
     progress: {
-      tell: () => ({ words: views.poller.snapshot(address.connectionId)?.failure ?? '', share: 0 }),
+      read: () => ({ words: views.poller.snapshot(address.connectionId)?.failure ?? '', share: 0 }),
       onDidChange: views.poller.onDidChange,
     },
   });

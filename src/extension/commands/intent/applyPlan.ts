@@ -80,7 +80,7 @@ async function showRunProgress(
       ended: follower.ended(),
       task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
       progress: {
-        tell: () => progressOf(follower),
+        read: () => progressOf(follower),
         onDidChange: follower.onDidChange,
         cancel: () => {
           void workbench.pages.openPlan(open);
@@ -96,7 +96,7 @@ async function showRunProgress(
   // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
   // Report a result only if the run was seen to finish. Otherwise the page continues to track it.
-  if (watched === 'ended' && follower.run?.state === 'done') await tellEnd(workbench, open, follower);
+  if (watched === 'ended' && follower.run?.state === 'done') await showRunResult(workbench, open, follower);
 }
 
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
@@ -118,7 +118,7 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
 }
 
 /** Shows the result in a notification, unless the run succeeded and its page is visible. */
-async function tellEnd(workbench: IntentWorkbench, open: OpenIntent, follower: RunFollower): Promise<void> {
+async function showRunResult(workbench: IntentWorkbench, open: OpenIntent, follower: RunFollower): Promise<void> {
   const { run } = follower;
   if (run === null) return;
   const text = `${documentLabel(open)}: ${runSentence(run)}`;

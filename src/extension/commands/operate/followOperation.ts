@@ -63,7 +63,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
       ended: follower.ended(),
       task,
       progress: {
-        tell: () => progressOf(follower),
+        read: () => progressOf(follower),
         onDidChange: follower.onDidChange,
         ...(operation.isCancellable ? { cancel: () => void follower.cancelRest() } : {}),
       },

@@ -399,12 +399,12 @@ describe('an apply run', () => {
       clock = new FakeClock(rightClock.now() + 40 * 24 * 3_600_000);
       service = startProcess('two');
       for (const aheadS of [planLifeMs / 1000, -3_600]) {
-        cluster.tellsTime('pve1', rightClock, aheadS);
+        cluster.setNodeClock('pve1', rightClock, aheadS);
         await rejected(start([create], { planHash }), 409, 'plan_expired');
       }
       cluster.answers.delete('/nodes/pve1/time');
       await rejected(start([create], { planHash }), 409, 'plan_expired');
-      cluster.tellsTime('pve1', rightClock, 60);
+      cluster.setNodeClock('pve1', rightClock, 60);
       await run([create], { planHash });
       assert.equal(cluster.writes.length, 1);
     });

@@ -40,7 +40,7 @@ export class DeletionHarness {
     this.taskIs({ status: 'running' });
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, []);
     cluster.set('/nodes/pve1/tasks', []);
-    cluster.tellsTime('pve1', this.clock);
+    cluster.setNodeClock('pve1', this.clock);
     this.service = this.process('one');
   }
 

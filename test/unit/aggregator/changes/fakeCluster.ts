@@ -154,7 +154,7 @@ export class FakeCluster implements IntentCluster {
   }
 
   /** Makes a node report a time that is `aheadS` seconds ahead of the given clock. */
-  tellsTime(node: string, clock: Clock, aheadS = 0): void {
+  setNodeClock(node: string, clock: Clock, aheadS = 0): void {
     this.set('/nodes', [{ node, status: 'online' }]);
     this.set(`/nodes/${node}/time`, {
       get time() {

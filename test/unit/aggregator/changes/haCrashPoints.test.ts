@@ -17,18 +17,18 @@ const steps = [
 /** Returns a fake cluster whose HA manager acts on a request after eight seconds. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
-  const tell = (state: string) =>
+  const setState = (state: string) =>
     cluster.set('/cluster/ha/status/current', [
       { type: 'quorum', id: 'quorum', quorate: 1 },
       { type: 'service', sid: 'vm:105', node: 'pve1', state },
     ]);
-  tell('started');
+  setState('started');
   cluster.set('/cluster/ha/rules', []);
   cluster.onWrite = async ({ path, params }) => {
     if (path === '/cluster/ha/rules') cluster.set(path, [{ ...params }]);
     else {
       cluster.set('/cluster/ha/resources', [{ sid: 'vm:105', ...params }]);
-      clock.setTimeout(() => tell(String(params.state)), 8_000);
+      clock.setTimeout(() => setState(String(params.state)), 8_000);
     }
     return null;
   };

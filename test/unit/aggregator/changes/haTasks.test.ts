@@ -13,7 +13,7 @@ describe('the task that HA started for an operation', () => {
   beforeEach(() => {
     cluster = new FakeCluster();
     clock = new FakeClock();
-    cluster.tellsTime('pve1', clock, 3_600);
+    cluster.setNodeClock('pve1', clock, 3_600);
     const status = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
     cluster.set(status, { status: 'stopped', exitstatus: 'no route to host' });
   });

@@ -31,7 +31,7 @@ describe('an intent change interrupted by a crash', () => {
       journal: new MemoryJournal(clock),
       clock,
     };
-    world.cluster.tellsTime('pve1', clock);
+    world.cluster.setNodeClock('pve1', clock);
     world.cluster.set('/nodes/pve1/tasks', []);
     world.cluster.set(`${task}/log`, []);
   });
@@ -176,7 +176,7 @@ describe('an operation interrupted by a crash', () => {
       clock,
     };
     const { cluster, store } = world;
-    cluster.tellsTime('pve1', clock);
+    cluster.setNodeClock('pve1', clock);
     const start = 'UPID:pve1:0001:0002:69200000:qmstart:105:root@pam:';
     cluster.tasksStartWithNextCall = true;
     const mortal = new Mortal(Number.POSITIVE_INFINITY, true);

@@ -11,7 +11,7 @@ const dayMs = 24 * 60 * minute;
 /** Lets the current process die silently, so that its timers never fire again. */
 function dies(harness: DeletionHarness, forMs: number): void {
   harness.clock = new FakeClock(harness.clock.now() + forMs);
-  harness.cluster.tellsTime('pve1', harness.clock);
+  harness.cluster.setNodeClock('pve1', harness.clock);
 }
 
 describe('the cleanup scheduler', () => {

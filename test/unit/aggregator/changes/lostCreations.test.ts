@@ -35,7 +35,7 @@ describe('a creation whose response is lost', () => {
     cluster = new FakeCluster();
     store = new MemoryStore();
     clock = new FakeClock();
-    cluster.tellsTime('pve1', clock);
+    cluster.setNodeClock('pve1', clock);
     cluster.set('/nodes/pve1/tasks', []);
     cluster.tasksStartWithNextCall = true;
     cluster.onWrite = async (write) => {

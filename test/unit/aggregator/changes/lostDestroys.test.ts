@@ -90,7 +90,7 @@ describe('a destroy whose response is lost', () => {
   it("is unknown rather than not done when the aggregator's clock was set back", async () => {
     await execute();
     harness.clock.set(-3_600_000);
-    harness.cluster.tellsTime('pve1', harness.clock, 3_600);
+    harness.cluster.setNodeClock('pve1', harness.clock, 3_600);
     await wait();
     const record = await harness.record();
     assert.equal(record.state, 'failed');
@@ -105,7 +105,7 @@ describe('a destroy whose response is lost', () => {
     });
 
     it('is followed through its running task', async () => {
-      harness.cluster.tellsTime('pve1', harness.clock, -60);
+      harness.cluster.setNodeClock('pve1', harness.clock, -60);
       harness.tasksAre([began()]);
       await execute();
       await harness.clock.advance(120_000);
@@ -114,7 +114,7 @@ describe('a destroy whose response is lost', () => {
     });
 
     it('is resolved by its finished task', async () => {
-      harness.cluster.tellsTime('pve1', harness.clock, -60);
+      harness.cluster.setNodeClock('pve1', harness.clock, -60);
       harness.tasksAre([], [{ ...began(), endtime: began().starttime + 1 }]);
       harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
       await execute();

@@ -18,7 +18,7 @@ const wanted = { 105: 'running', 106: 'stopped' } as const;
 /** Returns a fake cluster that starts and shuts down guests in listed tasks of five seconds. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
-  cluster.tellsTime('pve1', clock);
+  cluster.setNodeClock('pve1', clock);
   const tasks: Record<string, unknown>[] = [];
   for (const vmid of [105, 106]) cluster.set(`/nodes/pve1/tasks?vmid=${vmid}`, []);
   const list = (vmid: number) => tasks.filter(({ id }) => id === String(vmid));
@@ -147,7 +147,7 @@ describe('an operation in progress when the aggregator is killed', () => {
     const world = worldOf(new FakeClock());
     const run = await killed(world, steps[0], 24 * 3600_000);
     world.clock.set(-24 * 3600_000);
-    world.cluster.tellsTime('pve1', world.clock, 24 * 3600);
+    world.cluster.setNodeClock('pve1', world.clock, 24 * 3600);
     const [status, message] = await run.after(15 * 60_000);
     assert.notEqual(status, 'running');
     assert.match(message ?? '', messagePattern(operationStepMessages.resultUnknown));

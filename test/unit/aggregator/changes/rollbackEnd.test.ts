@@ -18,7 +18,7 @@ describe('the result of a rollback', () => {
   beforeEach(() => {
     cluster = new FakeCluster();
     clock = new FakeClock();
-    cluster.tellsTime('pve1', clock);
+    cluster.setNodeClock('pve1', clock);
     cluster.set('/nodes/pve1/tasks', []);
   });
 

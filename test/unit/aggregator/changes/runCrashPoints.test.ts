@@ -15,7 +15,7 @@ const diffs: readonly IntentDiff[] = [
 /** Returns a fake cluster in which writes take effect, and creations take some time. */
 function worldOf(clock: FakeClock): World {
   const cluster = new FakeCluster();
-  cluster.tellsTime('pve1', clock);
+  cluster.setNodeClock('pve1', clock);
   cluster.set('/nodes/pve1/tasks', []);
   const task = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
   cluster.set(`${task}/log`, []);

@@ -15,7 +15,7 @@ describe('the task runner', () => {
   beforeEach(() => {
     clock = new FakeClock();
     cluster = new FakeCluster();
-    cluster.tellsTime('pve1', clock);
+    cluster.setNodeClock('pve1', clock);
     tasks = [];
     cluster.set('/nodes/pve1/tasks', tasks);
     claimed = new Set();

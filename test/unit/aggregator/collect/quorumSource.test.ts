@@ -9,11 +9,11 @@ function setQuorate(cluster: CollectedCluster, path: ListPath, quorate: 0 | 1): 
 }
 
 describe('quorum while a status list is failing', () => {
-  for (const [failing, telling] of [
+  for (const [failing, working] of [
     ['status', 'haStatus'],
     ['haStatus', 'status'],
   ] as const) {
-    it(`comes from ${telling} while ${failing} fails`, async () => {
+    it(`comes from ${working} while ${failing} fails`, async () => {
       const cluster = new CollectedCluster();
       setQuorate(cluster, paths[failing], 0);
       await cluster.round();
@@ -21,19 +21,19 @@ describe('quorum while a status list is failing', () => {
       cluster.lists[paths[failing]] = failure('timeout');
       await cluster.round();
       const { quorum, sections } = cluster.cluster;
-      assert.deepEqual([quorum.state, quorum.provenance.quorate], ['quorate', paths[telling]]);
-      assert.equal(sections[telling].readAtMs, cluster.clock.now());
+      assert.deepEqual([quorum.state, quorum.provenance.quorate], ['quorate', paths[working]]);
+      assert.equal(sections[working].readAtMs, cluster.clock.now());
       assert.ok((sections[failing].readAtMs ?? 0) < cluster.clock.now());
     });
 
-    it(`is lost if ${telling} reports it, regardless of the stale ${failing}`, async () => {
+    it(`is lost if ${working} reports it, regardless of the stale ${failing}`, async () => {
       const cluster = new CollectedCluster();
       await cluster.round();
       cluster.lists[paths[failing]] = failure('timeout');
-      setQuorate(cluster, paths[telling], 0);
+      setQuorate(cluster, paths[working], 0);
       await cluster.round();
       const { quorum } = cluster.cluster;
-      assert.deepEqual([quorum.state, quorum.provenance.quorate], ['notQuorate', paths[telling]]);
+      assert.deepEqual([quorum.state, quorum.provenance.quorate], ['notQuorate', paths[working]]);
     });
   }
 

@@ -32,7 +32,7 @@ describe("a cluster's timeline", () => {
   });
 
   /** Applies these snapshots and returns all recorded events. */
-  const tellAfter = async (...snapshots: FleetRecords[]): Promise<string[]> => {
+  const eventsAfter = async (...snapshots: FleetRecords[]): Promise<string[]> => {
     for (const snapshot of snapshots) await fleet.see(snapshot);
     return fleet.reported();
   };
@@ -71,7 +71,7 @@ describe("a cluster's timeline", () => {
       [['reading', 'reading', null, 'read', 'began']],
     );
     assert.deepEqual(await fleet.store.recorded(), [{ cluster: 'prod', sinceMs: fleet.clock.now() }]);
-    assert.deepEqual(await tellAfter(fleetWith(), fleetWith()), []);
+    assert.deepEqual(await eventsAfter(fleetWith(), fleetWith()), []);
   });
 
   it('records HA resources that change, move, appear and disappear', async () => {
@@ -80,7 +80,7 @@ describe("a cluster's timeline", () => {
     const change = (over: Partial<typeof first>): FleetRecords =>
       fleetWith({ resources: [{ ...first, ...over }, buildResource(102, { node: 'pve2' })] });
     assert.deepEqual(
-      await tellAfter(
+      await eventsAfter(
         change({ state: 'migrate' }),
         change({ state: 'started', node: 'pve2' }),
         fleetWith({ resources: [{ ...first, node: 'pve2' }] }),
@@ -125,7 +125,7 @@ describe("a cluster's timeline", () => {
   it('records guests that change status, appear and disappear', async () => {
     const others = [buildGuest(101), buildGuest(102, { node: 'pve2' })];
     assert.deepEqual(
-      await tellAfter(
+      await eventsAfter(
         fleetWith({ guests: [...others, buildGuest(103, { status: 'stopped', haManaged: 'notManaged' })] }),
         fleetWith({ guests: others }),
         fleetWith({ guests: [...others, buildGuest(104)] }),
@@ -152,7 +152,7 @@ describe("a cluster's timeline", () => {
   it('records nodes that go offline, are fenced, return and enter maintenance', async () => {
     const lost = buildLostNode('pve3', 0);
     assert.deepEqual(
-      await tellAfter(
+      await eventsAfter(
         withPve3(lost),
         withPve3({ ...lost, haState: 'fence' }),
         withPve3(lost),
@@ -175,8 +175,8 @@ describe("a cluster's timeline", () => {
 
   it("does not record a removed cluster's guests as removed, and resumes when it is added again", async () => {
     const { taskReads } = fleet;
-    assert.deepEqual(await tellAfter(emptyRecords()), []);
-    assert.deepEqual(await tellAfter(fleetWith(), withPve3({ online: false })), [
+    assert.deepEqual(await eventsAfter(emptyRecords()), []);
+    assert.deepEqual(await eventsAfter(fleetWith(), withPve3({ online: false })), [
       'node node:pve3 online@pve3>offline@pve3',
     ]);
     assert.ok(fleet.taskReads > taskReads);
@@ -204,7 +204,7 @@ describe("a cluster's timeline", () => {
     const cluster = (over: Parameters<typeof buildCluster>[1]): FleetRecords =>
       fleetWith({ clusters: [buildCluster('prod', over)] });
     const device = { votes: 1, algorithm: null, host: null, rawState: null };
-    const reported = await tellAfter(
+    const reported = await eventsAfter(
       cluster({ master: buildMaster({ node: 'pve2' }) }),
       cluster({ master: buildMaster({ node: 'pve2', state: 'silent' }) }),
       cluster({ fencing: buildFencing({ state: 'disarming', resourceMode: 'freeze' }) }),
@@ -232,7 +232,7 @@ describe("a cluster's timeline", () => {
     const rule = buildRule('db-apart');
     const apart = 'keeps apart vm:101, vm:102';
     assert.deepEqual(
-      await tellAfter(
+      await eventsAfter(
         fleetWith({ rules: [{ ...rule, disabled: true }] }),
         fleetWith({ rules: [{ ...rule, errors: { resources: ['too few nodes'] } }] }),
         fleetWith({
@@ -258,7 +258,7 @@ describe("a cluster's timeline", () => {
   it('marks unknown settings of rules and groups', async () => {
     const home = buildRule('home', { kind: 'nodeAffinity', affinity: 'positive', strict: null });
     assert.deepEqual(
-      await tellAfter(
+      await eventsAfter(
         fleetWith({ rules: [{ ...home, disabled: null }] }),
         fleetWith({
           rules: [],
@@ -416,7 +416,7 @@ describe("a cluster's timeline", () => {
   describe('with incomplete data', () => {
     it('records nothing for unknown quorum, states and nodes', async () => {
       assert.deepEqual(
-        await tellAfter(
+        await eventsAfter(
           fleetWith({
             clusters: [buildCluster('prod', { quorum: { state: 'unknown', votes: null } })],
             nodes: [...nodes, buildNode('pve3', { online: null })],
@@ -436,7 +436,7 @@ describe("a cluster's timeline", () => {
     it('records no removals from a list with dropped rows', async () => {
       const sections = { haStatus: { droppedRows: 1 }, resources: { droppedRows: 1 } };
       assert.deepEqual(
-        await tellAfter(
+        await eventsAfter(
           fleetWith({
             clusters: [buildCluster('prod', { sections })],
             resources: [buildResource(101)],
@@ -459,7 +459,7 @@ describe("a cluster's timeline", () => {
         nodes: [buildNode('pve1'), buildLostNode('pve2', 0), buildLostNode('pve3', 0, { haState: 'fence' })],
         resources: [buildResource(101, { state: 'stopped' })],
       });
-      const reported = await tellAfter(minority);
+      const reported = await eventsAfter(minority);
       assert.deepEqual(reported.sort(), [
         'node node:pve2 online@pve2>unseen@pve2',
         'node node:pve3 online@pve3>unseen@pve3',

@@ -43,7 +43,7 @@ function follow() {
     setBusy: (value: boolean) => {
       isBusy = value;
     },
-    tell: (upserted: readonly Guest[], removed: readonly string[] = []) =>
+    emit: (upserted: readonly Guest[], removed: readonly string[] = []) =>
       changes.fire({ upserted: { ...emptyRecords(), guests: upserted }, removed } as unknown as FleetDelta),
     guests,
   };
@@ -51,14 +51,14 @@ function follow() {
 
 describe('NetBox syncs that are triggered by changes', () => {
   it('sync the changed guests immediately, and everything after five minutes', async () => {
-    const { clock, updates, tell, guests, follower } = follow();
+    const { clock, updates, emit, guests, follower } = follow();
     const [first = assert.fail(), second = assert.fail()] = guests;
-    tell([{ ...first, cpuRatio: 0.9 }]);
+    emit([{ ...first, cpuRatio: 0.9 }]);
     await clock.advance(10_000);
     assert.deepEqual(updates, [], 'NetBox does not store the load');
-    tell([{ ...first, name: 'renamed' }]);
+    emit([{ ...first, name: 'renamed' }]);
     await clock.advance(1_000);
-    tell([{ ...second, status: 'stopped' }]);
+    emit([{ ...second, status: 'stopped' }]);
     await clock.advance(1_000);
     assert.deepEqual(updates, [['vm:prod/101'], ['vm:prod/102']]);
     await clock.advance(20 * 60_000);
@@ -69,16 +69,16 @@ describe('NetBox syncs that are triggered by changes', () => {
   });
 
   it('sync everything if many guests change at once', async () => {
-    const { clock, updates, tell, guests, follower } = follow();
-    tell(guests.map((guest) => ({ ...guest, status: 'stopped' })));
+    const { clock, updates, emit, guests, follower } = follow();
+    emit(guests.map((guest) => ({ ...guest, status: 'stopped' })));
     await clock.advance(20 * 60_000);
     assert.deepEqual(updates, [null]);
     follower.dispose();
   });
 
   it('sync everything five minutes after a guest is deleted', async () => {
-    const { clock, updates, tell, guests, follower } = follow();
-    tell([], [guests[0]?.id ?? '']);
+    const { clock, updates, emit, guests, follower } = follow();
+    emit([], [guests[0]?.id ?? '']);
     await clock.advance(60_000);
     assert.deepEqual(updates, []);
     await clock.advance(5 * 60_000);
@@ -87,10 +87,10 @@ describe('NetBox syncs that are triggered by changes', () => {
   });
 
   it('keep changes pending while another sync is running', async () => {
-    const { clock, updates, tell, guests, follower, setBusy } = follow();
+    const { clock, updates, emit, guests, follower, setBusy } = follow();
     setBusy(true);
     for (const guest of guests.slice(0, 2)) {
-      tell([{ ...guest, name: 'renamed' }]);
+      emit([{ ...guest, name: 'renamed' }]);
       await clock.advance(5_000);
     }
     setBusy(false);

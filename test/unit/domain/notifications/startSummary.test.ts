@@ -4,7 +4,7 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import type { Notification } from '../../../../src/domain/notifications/noticeKinds.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
-import { tellAtStart } from '../../../../src/domain/notifications/startSummary.ts';
+import { scheduleStartupSummary } from '../../../../src/domain/notifications/startSummary.ts';
 import {
   buildCluster,
   buildFleet,
@@ -24,12 +24,12 @@ async function atStart(
 ): Promise<Notification[]> {
   const { clock, model } = openModel({ c0: records });
   const reported: Notification[] = [];
-  tellAtStart({
+  scheduleStartupSummary({
     model,
     clock,
     settings: { isOn: () => over.isOn !== false },
     isWatched: (id) => id === over.watched,
-    tell: (notification) => reported.push(notification),
+    notify: (notification) => reported.push(notification),
   });
   await clock.advance(9_999);
   assert.deepEqual(reported, []);

@@ -55,7 +55,7 @@ export async function openNotificationFixture({
     clock,
     settings: { isOn: (kind) => !off.has(kind), stuckAfterMs: 180_000, disarmReminderMs: 1_800_000 },
     isWatched: (id) => watched.has(id),
-    tell: (notification) => notifications.push(notification),
+    notify: (notification) => notifications.push(notification),
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
     const nowMs = clock.now();
