@@ -86,7 +86,7 @@ export interface FleetCollector extends Disposable {
    * Keeps polling while at least one handle is held. With `guestConfigs`, guest configurations are also read in the
    * background.
    */
-  watch(options?: { readonly ties: boolean }): Disposable;
+  watch(options?: { readonly guestConfigs: boolean }): Disposable;
   /** Reads one or all clusters now. Resolves with the keys of those that responded, once all have responded or failed. */
   refresh(clusterKey?: string): Promise<string[]>;
   /**
@@ -98,7 +98,7 @@ export interface FleetCollector extends Disposable {
    * Reads the local resources of these guests if they are missing or stale, and waits for up to `waitMs`. Guests that
    * cannot be read stay unknown.
    */
-  ensureTies(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
+  ensureLocalResources(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   noteTasks(clusterKey: string, result: ListResult): void;
   /** Stores alarm acknowledgements in a cluster's record. */

@@ -6,7 +6,7 @@ const uses = ['file', 'cloudInit', 'disk'] as const;
 type VolumeUse = (typeof uses)[number];
 
 /** The resources in a guest's configuration that may not exist on every node. */
-export interface ConfiguredTies {
+export interface ConfiguredLocalResources {
   readonly storages: readonly {
     readonly name: string;
     readonly use: VolumeUse;
@@ -43,36 +43,36 @@ const everyNodeHas = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|null|
  * pending changes by default). Returns `null` if any part cannot be parsed, because a partial result would look like
  * the absence of a local resource.
  */
-export function configuredTies(kind: 'qemu' | 'lxc', config: unknown): ConfiguredTies | null {
+export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): ConfiguredLocalResources | null {
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
   // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
-  const ties = new TieList();
+  const resources = new TieList();
   for (const [key, value] of Object.entries(config)) {
     const add = readerOf(kind, key);
-    if (add !== null && !add(ties, value, key)) return null;
+    if (add !== null && !add(resources, value, key)) return null;
   }
-  return { ...ties.sorted(), hasSnapshot: 'parent' in config };
+  return { ...resources.sorted(), hasSnapshot: 'parent' in config };
 }
 
 /** Adds the resources in a value to the list. Returns whether the value could be parsed. */
-type AddTie = (ties: TieList, value: unknown, key: string) => boolean;
+type AddTie = (resources: TieList, value: unknown, key: string) => boolean;
 
 /** Returns the parser for a key, or `null` if the key never refers to a local resource. */
 function readerOf(kind: 'qemu' | 'lxc', key: string): AddTie | null {
   if (volumeKeys[kind].test(key))
-    return ofText((ties, value) => addVolume(ties, kind === 'qemu' ? 'file' : 'volume', value));
+    return ofText((resources, value) => addVolume(resources, kind === 'qemu' ? 'file' : 'volume', value));
   if (deviceKeys[kind].test(key)) return ofText(addDevice);
   if (key === 'hookscript' || key === 'cicustom') return ofText(addScripts);
   if (kind === 'qemu') return key === 'args' ? ofText(addArguments) : null;
   return key === 'lxc' ? addRawLines : null;
 }
 
-function ofText(add: (ties: TieList, value: string, key: string) => boolean): AddTie {
-  return (ties, value, key) => typeof value === 'string' && add(ties, value, key);
+function ofText(add: (resources: TieList, value: string, key: string) => boolean): AddTie {
+  return (resources, value, key) => typeof value === 'string' && add(resources, value, key);
 }
 
-function addVolume(ties: TieList, volumeName: string, value: string): boolean {
+function addVolume(resources: TieList, volumeName: string, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   const volume = head ?? pairs.get(volumeName);
   if (volume === undefined || volume === '') return false;
@@ -80,19 +80,19 @@ function addVolume(ties: TieList, volumeName: string, value: string): boolean {
   if (volume === 'none' || volume === 'cdrom') return true;
   const markedShared = ['1', 'on', 'yes', 'true'].includes(pairs.get('shared') ?? '');
   if (volume.startsWith('/')) {
-    if (!markedShared) ties.addPath(volume);
+    if (!markedShared) resources.addPath(volume);
     return true;
   }
   const colon = volume.indexOf(':');
   if (colon <= 0) return false;
   const isCloudInit = /(?:^|[/:])(?:vm-\d+-)?cloudinit(?:\.\w+)?$/.test(volume.slice(colon));
   const use = isCloudInit ? 'cloudInit' : pairs.get('media') === 'cdrom' ? 'file' : 'disk';
-  if (standsOnBase.test(volume)) ties.isLinkedClone = true;
-  ties.addStorage(volume.slice(0, colon), use, markedShared);
+  if (standsOnBase.test(volume)) resources.isLinkedClone = true;
+  resources.addStorage(volume.slice(0, colon), use, markedShared);
   return true;
 }
 
-function addDevice(ties: TieList, value: string, key: string): boolean {
+function addDevice(resources: TieList, value: string, key: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   const bare = head ?? pairs.get('host') ?? pairs.get('path') ?? pairs.get('dirid') ?? null;
   const mapping = pairs.get('mapping') ?? (key.startsWith('virtiofs') ? bare : null);
@@ -100,32 +100,32 @@ function addDevice(ties: TieList, value: string, key: string): boolean {
   // These devices are emulated or redirected by SPICE, not attached to a node.
   if (mapping === null && (bare === 'socket' || bare === 'spice')) return true;
   if (mapping === null && bare !== null && everyNodeHas.test(bare)) return true;
-  ties.hostDevices.push({ key, mapping });
+  resources.hostDevices.push({ key, mapping });
   return true;
 }
 
 /** Adds hook scripts and custom cloud-init snippets, which are files on storages. */
-function addScripts(ties: TieList, value: string): boolean {
+function addScripts(resources: TieList, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   for (const volume of [...(head === null ? [] : [head]), ...pairs.values()]) {
     // A cleared field remains in the configuration with an empty value.
     if (volume.trim() === '') continue;
     const colon = volume.indexOf(':');
     if (colon <= 0) return false;
-    ties.addStorage(volume.slice(0, colon), 'file', false);
+    resources.addStorage(volume.slice(0, colon), 'file', false);
   }
   return true;
 }
 
 /** Raw QEMU arguments can pass hardware through. */
-function addArguments(ties: TieList, value: string, key: string): boolean {
+function addArguments(resources: TieList, value: string, key: string): boolean {
   if (/\bvfio-|\bhost(?:dev|bus|addr|device)?=|\/dev\//.test(value))
-    ties.hostDevices.push({ key, mapping: null });
+    resources.hostDevices.push({ key, mapping: null });
   return true;
 }
 
 /** Adds host mounts from raw LXC options, which come as name and value pairs. */
-function addRawLines(ties: TieList, value: unknown): boolean {
+function addRawLines(resources: TieList, value: unknown): boolean {
   const lines = z.array(z.tuple([z.string(), z.string()]).rest(z.unknown())).safeParse(value);
   if (!lines.success) return false;
   for (const [name, text] of lines.data) {
@@ -133,8 +133,8 @@ function addRawLines(ties: TieList, value: unknown): boolean {
     const source = text.trim().split(/\s+/)[0] ?? '';
     if (!source.startsWith('/') || everyNodeHas.test(source)) continue;
     if (source.startsWith('/dev/'))
-      ties.hostDevices.push({ key: `lxc.mount.entry ${source}`, mapping: null });
-    else ties.addPath(source);
+      resources.hostDevices.push({ key: `lxc.mount.entry ${source}`, mapping: null });
+    else resources.addPath(source);
   }
   return true;
 }
@@ -159,7 +159,7 @@ class TieList {
   }
 
   /** Sorts the lists, because Proxmox returns keys in random order and a different order would look like a change. */
-  sorted(): Omit<ConfiguredTies, 'hasSnapshot'> {
+  sorted(): Omit<ConfiguredLocalResources, 'hasSnapshot'> {
     const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
     return {
       storages: [...this.#storages]

@@ -95,7 +95,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
       },
       {
         name: 'the same: configurations of HA guests that were read by then',
-        value: known.filter(({ ties }) => ties !== null).length,
+        value: known.filter(({ ties: loadedConfigs }) => loadedConfigs !== null).length,
         unit: '',
       },
       {

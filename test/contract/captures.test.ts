@@ -4,7 +4,7 @@ import type { ListResult } from '../../src/aggregator/collector.ts';
 import { noTraitsKnown } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundAnswers } from '../../src/aggregator/model/clusterParts.ts';
-import { noTiesKnown } from '../../src/aggregator/model/tieRecords.ts';
+import { noLocalResources } from '../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
@@ -77,7 +77,7 @@ function replay(file: URL): void {
           error: null,
         },
         duplicateOf: null,
-        ties: noTiesKnown,
+        localResources: noLocalResources,
         traits: noTraitsKnown,
       },
       records,

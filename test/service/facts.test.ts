@@ -162,7 +162,7 @@ describe('guest, storage and task details', function () {
     guests.get(150)?.config.set('onboot', '1');
     const started = tasks.start('pve1', 'qmstart', '150', Date.now() - 5 * 86_400_000);
     tasks.finish(started, Date.now() - 5 * 86_400_000);
-    const watch = service.collector.watch({ ties: true });
+    const watch = service.collector.watch({ guestConfigs: true });
     const reported = () => service.collector.records('lab')?.clusters[0];
     try {
       while ((reported()?.failedReplications ?? []).length === 0 || reported()?.missedStarts.length === 0)

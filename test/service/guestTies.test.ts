@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestTies } from '../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../src/contract/model/guestTies.ts';
 import type { Fault } from '../../src/simulator/faults/fault.ts';
 import { callDeadlineMs, type Service, serviceKey, startService, until } from './harness.ts';
 
@@ -13,7 +13,7 @@ async function openStream(service: Service): Promise<() => void> {
   return () => abort.abort();
 }
 
-function tiesOf(service: Service): Map<number, GuestTies> {
+function localResourcesOf(service: Service): Map<number, GuestLocalResources> {
   return new Map(
     service.collector.snapshot().guests.flatMap(({ vmid, ties }) => (ties === null ? [] : [[vmid, ties]])),
   );
@@ -42,7 +42,7 @@ describe('the local resources of guests', () => {
   it('are read while a stream is open, with one request per HA guest and per other stopped guest', async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });
     end = await openStream(service);
-    await until(() => tiesOf(service).size > 0 && tiesOf(service).size === managed().length);
+    await until(() => localResourcesOf(service).size > 0 && localResourcesOf(service).size === managed().length);
     function managed(): number[] {
       return ['pve1', 'pve2', 'pve3'].flatMap((node) => managedOn(service, node));
     }
@@ -59,7 +59,7 @@ describe('the local resources of guests', () => {
     const before = rounds();
     await until(() => rounds() > before + 2);
     assert.equal(configCalls(service), read);
-    const ties = tiesOf(service);
+    const ties = localResourcesOf(service);
     assert.deepEqual(ties.get(101)?.storages, [{ name: 'nas', shared: true, use: 'disk' }]);
     assert.deepEqual(ties.get(104)?.storages[0], { name: 'local-zfs', shared: false, use: 'disk' });
     const [node] = service.collector.snapshot().nodes;
@@ -91,7 +91,7 @@ describe('the local resources of guests', () => {
       body: JSON.stringify({ cluster: 'lab', nodes: ['pve2'] }),
     });
     assert.equal(reply.status, 200);
-    assert.deepEqual([...tiesOf(service).keys()].sort(), managedOn(service, 'pve2').sort());
+    assert.deepEqual([...localResourcesOf(service).keys()].sort(), managedOn(service, 'pve2').sort());
     assert.equal(configCalls(service), managedOn(service, 'pve2').length);
   });
 
@@ -110,7 +110,7 @@ describe('the local resources of guests', () => {
       const fault: Fault = { kind, path: '/nodes/pve2' };
       await service.fault('lab', fault);
       end = await openStream(service);
-      const isKnown = (vmid: number): boolean => tiesOf(service).has(vmid);
+      const isKnown = (vmid: number): boolean => localResourcesOf(service).has(vmid);
       await until(() => managedOn(service, 'px-02').length > 0 && managedOn(service, 'px-02').every(isKnown));
       // A rejected credential applies to all nodes, so the whole cluster backs off.
       if (kind !== '401')

@@ -245,7 +245,7 @@ describe('the status bar reports the incident when', () => {
       const begin = () => stage(service, service.simulator.world.cluster(cluster));
       if (isThere) await begin();
       const shown = openConsole(service, isOtherBroken);
-      const need = service.collector.watch({ ties: true });
+      const need = service.collector.watch({ guestConfigs: true });
       let seen = shown.read();
       try {
         while (!isThere && !messagePattern(quorumStateMessages.quorate).test(seen.rows)) {

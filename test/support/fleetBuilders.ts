@@ -22,7 +22,7 @@ import type { FleetError } from '../../src/contract/model/fleetError.ts';
 import type { FleetEvent, FleetEvents } from '../../src/contract/model/fleetEvent.ts';
 import type { Guest } from '../../src/contract/model/guest.ts';
 import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
-import type { GuestTies } from '../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../src/contract/model/guestTies.ts';
 import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
@@ -273,13 +273,13 @@ export function buildGuest(vmid = 101, over: Partial<Guest> = {}): Guest {
     memoryBytes: 2 ** 30,
     maxMemoryBytes: 4 * 2 ** 30,
     maxDiskBytes: 32 * 2 ** 30,
-    ties: buildTies(),
+    ties: buildLocalResources(),
     ...over,
   };
 }
 
 /** Read, and tied to nothing. */
-export function buildTies(over: Partial<GuestTies> = {}): GuestTies {
+export function buildLocalResources(over: Partial<GuestLocalResources> = {}): GuestLocalResources {
   return {
     readAtMs: builtAtMs,
     storages: [],

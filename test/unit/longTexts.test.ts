@@ -5,7 +5,7 @@ import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts
 import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
 import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
-import { configuredTies } from '../../src/pve/guestTies.ts';
+import { parseLocalResources } from '../../src/pve/guestTies.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 
 /** So long that a pattern which begins anew at each repetition takes minutes, and the test runs out of time. */
@@ -35,7 +35,7 @@ describe('a long text from outside is read once', () => {
 
   it('as the volume of a guest', () => {
     const scsi0 = `local${runOf(':base-9-').repeat(4)}`;
-    assert.equal(configuredTies('qemu', { digest: '5ab3', scsi0 })?.isLinkedClone, false);
+    assert.equal(parseLocalResources('qemu', { digest: '5ab3', scsi0 })?.isLinkedClone, false);
   });
 
   it('as a volume beside a template', async () => {

@@ -13,7 +13,7 @@ import {
   type RoundAnswer,
 } from '../model/clusterParts.ts';
 import { moveBy, moveRecords, moveSections } from '../model/movedMoments.ts';
-import { sharedStorages, withTies } from '../model/tieRecords.ts';
+import { sharedStorages, withLocalResources } from '../model/tieRecords.ts';
 import { BalancedViews } from './balancedViews.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
@@ -171,7 +171,7 @@ export class ClusterCollector {
   }
 
   /** Reads the local resources of these guests if they are missing or stale, and adds them to the records. */
-  async ensureTies(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
+  async ensureLocalResources(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     await this.localResources.ensure(vmids, timeoutMs);
     this.#applyLocalResources();
   }
@@ -193,7 +193,7 @@ export class ClusterCollector {
       const { guests } = this.#records;
       this.#records = {
         ...this.#records,
-        guests: withTies(guests, this.localResources.known, sharedStorages(this.#parts.storages)),
+        guests: withLocalResources(guests, this.localResources.known, sharedStorages(this.#parts.storages)),
       };
     } catch (error) {
       this.#recordInternalError(error);
@@ -370,7 +370,7 @@ export class ClusterCollector {
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
-        ties: this.localResources.known,
+        localResources: this.localResources.known,
         traits: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
       },
       this.#records,

@@ -196,13 +196,13 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const chosenMembers = (key: string | undefined): readonly Member[] =>
     members.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
-  const active = { loops: false, ties: false };
+  const active = { loops: false, guestConfigs: false };
   const loops = new DelayedRefCount(clock, (on) => {
     active.loops = on;
     for (const { loop } of members) loop.setOn(on);
   });
-  const ties = new DelayedRefCount(clock, (on) => {
-    active.ties = on;
+  const guestConfigs = new DelayedRefCount(clock, (on) => {
+    active.guestConfigs = on;
     for (const { collector } of members) collector.setGuestReadsEnabled(on);
   });
   const end = ({ collector, loop, lists }: Member): void => {
@@ -233,7 +233,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       member.published = emptyRecords();
       publish(member);
       if (active.loops) member.loop.setOn(true);
-      if (active.ties) member.collector.setGuestReadsEnabled(true);
+      if (active.guestConfigs) member.collector.setGuestReadsEnabled(true);
     },
     remove(clusterKey) {
       const member = memberOf(clusterKey);
@@ -248,7 +248,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,
     watch(wanted) {
-      const handles = [loops.hold(), ...(wanted?.ties === true ? [ties.hold()] : [])];
+      const handles = [loops.hold(), ...(wanted?.guestConfigs === true ? [guestConfigs.hold()] : [])];
       return toDisposable(() => {
         for (const handle of handles) handle.dispose();
       });
@@ -287,10 +287,10 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       });
       if (waits.length > 0) await waitTogether(waits, isFresh, clock);
     },
-    async ensureTies(clusterKey, vmids, waitMs) {
+    async ensureLocalResources(clusterKey, vmids, waitMs) {
       const member = memberOf(clusterKey);
       if (member === undefined || disposed) return;
-      await member.collector.ensureTies(vmids, waitMs);
+      await member.collector.ensureLocalResources(vmids, waitMs);
       publish(member);
     },
     noteTasks(clusterKey, result) {
@@ -318,7 +318,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     dispose() {
       disposed = true;
       loops.dispose();
-      ties.dispose();
+      guestConfigs.dispose();
       for (const member of members) end(member);
       changed.dispose();
     },

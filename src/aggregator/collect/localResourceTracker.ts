@@ -3,8 +3,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
-import { type ConfiguredTies, configuredTies } from '../../pve/guestTies.ts';
-import type { KnownTies } from '../model/tieRecords.ts';
+import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/guestTies.ts';
+import type { KnownLocalResources } from '../model/tieRecords.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { PlacedGuest } from './guestQueue.ts';
 import type { GuestReader } from './guestReader.ts';
@@ -18,7 +18,7 @@ const refreshAfterMs = 30 * 60_000;
  * while a storage alarm may affect them.
  */
 export class LocalResourceTracker implements Disposable {
-  readonly #configs: GuestReader<ConfiguredTies>;
+  readonly #configs: GuestReader<ConfiguredLocalResources>;
   readonly #replicas: ReplicationPoller;
   readonly #clock: Clock;
   #guests: readonly Guest[] = [];
@@ -30,7 +30,7 @@ export class LocalResourceTracker implements Disposable {
     this.#configs = cache.backgroundView({
       refreshAfterMs,
       changed,
-      derive: (config, { kind }) => configuredTies(kind, config),
+      derive: (config, { kind }) => parseLocalResources(kind, config),
     });
     this.#replicas = new ReplicationPoller({
       get: cache.get,
@@ -40,7 +40,7 @@ export class LocalResourceTracker implements Disposable {
     });
   }
 
-  get known(): KnownTies {
+  get known(): KnownLocalResources {
     return {
       entries: this.#configs.entries,
       replicas: this.#replicas.replicas,

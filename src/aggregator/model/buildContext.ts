@@ -3,7 +3,7 @@ import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import type { UnaskedStop } from '../../contract/model/unaskedStop.ts';
-import type { KnownTies } from './tieRecords.ts';
+import type { KnownLocalResources } from './tieRecords.ts';
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownTraits {
@@ -49,6 +49,6 @@ export interface BuildContext {
   };
   /** The key of another configured cluster that is the same Proxmox cluster. */
   readonly duplicateOf: string | null;
-  readonly ties: KnownTies;
+  readonly localResources: KnownLocalResources;
   readonly traits: KnownTraits;
 }

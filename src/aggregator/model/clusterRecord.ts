@@ -52,7 +52,7 @@ export function buildCluster(
     unaskedStops: [...context.traits.unaskedStops],
     missingPrivileges: [...context.traits.missingPrivileges],
     missedStarts: [...context.traits.missedStarts],
-    failedReplications: context.ties.failed == null ? null : [...context.ties.failed],
+    failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     certificateEndMs: context.traits.certificates?.endMs ?? null,
     certificateNode: context.traits.certificates?.endNode ?? null,
     acknowledgements: previous?.acknowledgements ?? [],

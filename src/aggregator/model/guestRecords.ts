@@ -9,7 +9,7 @@ import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { haveSameNames, keepEqual } from './diff.ts';
-import { changedTies, guestTies, sharedStorages, type TieSources, tieSources } from './tieRecords.ts';
+import { changedLocalResources, guestLocalResources, sharedStorages, type TieSources, tieSources } from './tieRecords.ts';
 
 /** Builds the records of guests and HA resources, and reuses the objects that did not change. */
 
@@ -168,11 +168,11 @@ export function buildGuests(
   const configRead = haResources.state === 'read' && haResources.droppedRows === 0;
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
-  const sources = { rows, managed, configRead, ...tieSources(context.ties, shared) };
+  const sources = { rows, managed, configRead, ...tieSources(context.localResources, shared) };
   const before = guestSourcesOf.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
   const retied =
-    before?.managed === managed && before.configRead === configRead ? changedTies(before, sources) : null;
+    before?.managed === managed && before.configRead === configRead ? changedLocalResources(before, sources) : null;
   let isSameList = rows.length === previous.guests.length;
   for (let index = 0; index < rows.length; index += 1) {
     const row = rows[index] as PveGuestRow;
@@ -184,7 +184,7 @@ export function buildGuests(
     const known = knownGuest.find(row.vmid, index);
     const haManaged =
       managed.has(row.vmid) || row.hastate !== undefined ? 'managed' : configRead ? 'notManaged' : 'unknown';
-    const ties = guestTies(row.vmid, context.ties, shared);
+    const ties = guestLocalResources(row.vmid, context.localResources, shared);
     const isSame =
       known !== undefined &&
       known.haManaged === haManaged &&

@@ -1,20 +1,20 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestTies, NodeStorage } from '../../contract/model/guestTies.ts';
+import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestTies.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
-import type { ConfiguredTies } from '../../pve/guestTies.ts';
+import type { ConfiguredLocalResources } from '../../pve/guestTies.ts';
 
 /** Builds the records of the storages, devices and host paths that bind guests to their nodes. */
 
 /** The local resources from a guest's last read configuration. */
 export interface CachedLocalResources {
-  readonly value: ConfiguredTies;
+  readonly value: ConfiguredLocalResources;
   readonly readAtMs: number;
 }
 
 /** The local resources and replication jobs that were read in the background. */
-export interface KnownTies {
+export interface KnownLocalResources {
   /** By VMID. Guests that have not been read are absent. */
   readonly entries: ReadonlyMap<number, CachedLocalResources>;
   /** The replication target nodes by VMID. `null` until the jobs have been read. */
@@ -23,7 +23,7 @@ export interface KnownTies {
   readonly failed?: readonly FailedReplication[] | null;
 }
 
-export const noTiesKnown: KnownTies = { entries: new Map(), replicas: null };
+export const noLocalResources: KnownLocalResources = { entries: new Map(), replicas: null };
 
 /** Returns the storages of each node. `null` if none is reported, as with a credential that lacks the privilege. */
 export function storagesByNode(
@@ -77,8 +77,8 @@ const recordCache = new WeakMap<
   CachedLocalResources,
   {
     readonly shared: ReadonlyMap<string, boolean | null>;
-    readonly replicas: KnownTies['replicas'];
-    readonly record: GuestTies;
+    readonly replicas: KnownLocalResources['replicas'];
+    readonly record: GuestLocalResources;
   }
 >();
 
@@ -86,27 +86,27 @@ const recordCache = new WeakMap<
  * Returns the local resources of a guest, or `null` if its configuration has not been read. Equal inputs return the
  * same object.
  */
-export function guestTies(
+export function guestLocalResources(
   vmid: number,
-  known: KnownTies,
+  known: KnownLocalResources,
   shared: ReadonlyMap<string, boolean | null>,
-): GuestTies | null {
+): GuestLocalResources | null {
   const entry = known.entries.get(vmid);
   if (entry === undefined) return null;
   const { replicas } = known;
   const made = recordCache.get(entry);
   if (made?.shared === shared && made.replicas === replicas) return made.record;
-  const record = tiesOf(vmid, entry, known, shared);
+  const record = buildLocalResources(vmid, entry, known, shared);
   recordCache.set(entry, { shared, replicas, record });
   return record;
 }
 
-function tiesOf(
+function buildLocalResources(
   vmid: number,
   entry: CachedLocalResources,
-  known: KnownTies,
+  known: KnownLocalResources,
   shared: ReadonlyMap<string, boolean | null>,
-): GuestTies {
+): GuestLocalResources {
   const { storages, hostDevices, hostPaths, isLinkedClone, hasSnapshot } = entry.value;
   return {
     readAtMs: entry.readAtMs,
@@ -126,19 +126,19 @@ function tiesOf(
 /** The inputs from which the local resources of a cluster's guests were built. */
 export interface TieSources {
   readonly shared: ReadonlyMap<string, boolean | null>;
-  readonly replicas: KnownTies['replicas'];
+  readonly replicas: KnownLocalResources['replicas'];
   /** The VMIDs that have been read, and their entries in the same order. */
   readonly vmids: readonly number[];
   readonly entries: readonly CachedLocalResources[];
 }
 
 /** Copies the current inputs, because the cache's map is modified in place. */
-export function tieSources({ entries, replicas }: KnownTies, shared: TieSources['shared']): TieSources {
+export function tieSources({ entries, replicas }: KnownLocalResources, shared: TieSources['shared']): TieSources {
   return { shared, replicas, vmids: [...entries.keys()], entries: [...entries.values()] };
 }
 
 /** Returns the guests whose local resources may have changed, or `null` if that applies to all. */
-export function changedTies(before: TieSources, now: TieSources): ReadonlySet<number> | null {
+export function changedLocalResources(before: TieSources, now: TieSources): ReadonlySet<number> | null {
   const isSame =
     before.replicas === now.replicas &&
     (before.shared === now.shared || deepEqual([...before.shared], [...now.shared])) &&
@@ -149,13 +149,13 @@ export function changedTies(before: TieSources, now: TieSources): ReadonlySet<nu
 }
 
 /** Returns the guests with their current local resources. Unchanged guests keep their objects. */
-export function withTies(
+export function withLocalResources(
   guests: readonly Guest[],
-  known: KnownTies,
+  known: KnownLocalResources,
   shared: ReadonlyMap<string, boolean | null>,
 ): Guest[] {
   return guests.map((guest) => {
-    const resources = guestTies(guest.vmid, known, shared);
+    const resources = guestLocalResources(guest.vmid, known, shared);
     return deepEqual(guest.ties, resources) ? guest : { ...guest, ties: resources };
   });
 }

@@ -25,7 +25,7 @@ export interface FleetRoutesOptions {
 }
 
 /** How long a prediction waits for guest configurations. Late ones count as unknown. */
-const tiesWaitMs = 1_500;
+const localResourcesTimeoutMs = 1_500;
 
 /** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
@@ -37,10 +37,10 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     await collector.ensureFresh(maxAgeMs, waitMs, key);
     const concerned = collector.records(key)?.guests.filter(concerns) ?? [];
     if (concerned.length > 0)
-      await collector.ensureTies(
+      await collector.ensureLocalResources(
         key,
         concerned.map(({ vmid }) => vmid),
-        tiesWaitMs,
+        localResourcesTimeoutMs,
       );
     const snapshot = toClusterSnapshot(collector.records(key));
     if (snapshot === null)

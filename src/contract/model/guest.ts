@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
-import { guestTiesSchema } from './guestTies.ts';
+import { guestLocalResourcesSchema } from './guestTies.ts';
 
 /** A VM or a container. Load values are rounded, so that idle guests cause no deltas. */
 export const guestSchema = z.object({
@@ -30,6 +30,6 @@ export const guestSchema = z.object({
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
   /** The guest's local resources, loaded if HA manages it or one of its storages is at risk. `null` until loaded. */
-  ties: guestTiesSchema.nullable().catch(null).default(null),
+  ties: guestLocalResourcesSchema.nullable().catch(null).default(null),
 });
 export type Guest = z.infer<typeof guestSchema>;

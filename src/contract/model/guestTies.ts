@@ -31,7 +31,7 @@ export type HostDevice = z.infer<typeof hostDeviceSchema>;
  * The local resources that bind a guest to a node, according to its configuration with pending changes applied. If
  * any part cannot be parsed, the whole is unknown, because an omitted resource would look like its absence.
  */
-export const guestTiesSchema = z.object({
+export const guestLocalResourcesSchema = z.object({
   /** When the configuration was read, epoch milliseconds. */
   readAtMs: z.number(),
   /** Sorted by name. Unused volumes (`unused0`) are ignored. */
@@ -49,7 +49,7 @@ export const guestTiesSchema = z.object({
   /** Whether the guest has a snapshot, which some kinds of migration cannot transfer. */
   hasSnapshot: lenientFlag,
 });
-export type GuestTies = z.infer<typeof guestTiesSchema>;
+export type GuestLocalResources = z.infer<typeof guestLocalResourcesSchema>;
 
 /** A storage that a node has (row `storage` of `/cluster/resources`). */
 export const nodeStorageSchema = z.object({

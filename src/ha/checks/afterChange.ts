@@ -48,14 +48,14 @@ export function afterChange(
     };
   const now = settle(snapshot).round;
   const { round: then, isAtRest } = settle(changed);
-  const ties = new TiedGuests(changed);
+  const localResources = new TiedGuests(changed);
   const isLoadUncertain = loadCaveats(changed).length > 0;
   const moves = changed.resources.flatMap((resource): ForeseenMove[] => {
     const { sid } = resource;
     const to = then.records[sid]?.node;
     if (to === undefined || to === (now.records[sid]?.node ?? resource.node)) return [];
     const isOneOfSeveral = isLoadUncertain && (narrow(then, sid)?.candidates.length ?? 0) > 1;
-    const { can, why } = ties.move(sid, to);
+    const { can, why } = localResources.move(sid, to);
     return [{ resource, to, isOneOfSeveral, blocker: can === false ? why : null }];
   });
   const after = findFindings({ ...rested, snapshot: movedTo(changed, moves) });

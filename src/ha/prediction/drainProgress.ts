@@ -50,10 +50,10 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
 /** Counts the resources that have no other eligible node or are held by local disks or devices. */
 function stuckOn(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
   const { round } = drain(snapshot, name);
-  const ties = new TiedGuests(snapshot);
+  const localResources = new TiedGuests(snapshot);
   return left.filter((resource) => {
     const to = round.records[resource.sid]?.node;
     if (isUnderway(resource) || to === undefined) return false;
-    return to === name || ties.move(resource.sid, to).can === false;
+    return to === name || localResources.move(resource.sid, to).can === false;
   }).length;
 }

@@ -36,12 +36,12 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     ...unreadInputs(snapshot),
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
-  const ties = new TiedGuests(snapshot);
-  const { outcomes, isAtRest, leftOut } = outcomesOf(snapshot, node, ties);
+  const localResources = new TiedGuests(snapshot);
+  const { outcomes, isAtRest, leftOut } = outcomesOf(snapshot, node, localResources);
   if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startUnknowns(outcomes, ties)];
+  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot), ...startUnknowns(outcomes, localResources)];
   const affected = outcomes.filter(({ fate }) => fate !== 'stays');
   const facts = {
     cluster: snapshot.cluster.key,
@@ -52,7 +52,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     quorum: { ...quorum, marginAfter: marginWithout(snapshot, node, quorum) },
     resources: affected,
     staying: stayingGuests(snapshot, node, outcomes),
-    targets: targetsAfter(snapshot.nodes, ties.guestOf, new Set([node]), outcomes),
+    targets: targetsAfter(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ fate }) => fate === 'waits' || fate === 'unknown')
       ? []
       : brokenRules(snapshot, outcomes, leftOut),
@@ -72,7 +72,7 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[
 function outcomesOf(
   snapshot: ClusterSnapshot,
   node: string,
-  ties: TiedGuests,
+  localResources: TiedGuests,
 ): {
   readonly outcomes: readonly ResourceOutcome[];
   readonly isAtRest: boolean;
@@ -116,7 +116,7 @@ function outcomesOf(
         return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
       const why = isHere ? howItMoves(resource) : readinessMessages.movesForRules();
       const moving: ResourceOutcome = { ...head, fate: 'moves', to, why };
-      return isUnderway(resource) ? moving : moveThere(moving, to, ties, isHere ? 'stuck' : 'stays');
+      return isUnderway(resource) ? moving : moveThere(moving, to, localResources, isHere ? 'stuck' : 'stays');
     }),
   };
 }

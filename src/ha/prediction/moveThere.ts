@@ -12,10 +12,10 @@ import { predictionMessages } from './predictionMessages.ts';
 export function moveThere(
   outcome: ResourceOutcome,
   to: string,
-  ties: TiedGuests,
+  localResources: TiedGuests,
   blocked: 'stays' | 'stuck',
 ): ResourceOutcome {
-  const { can, why, notes } = ties.move(outcome.sid, to);
+  const { can, why, notes } = localResources.move(outcome.sid, to);
   if (can === true) return { ...outcome, to, why: sentences(outcome.why, notes) };
   const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,

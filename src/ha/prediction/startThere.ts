@@ -13,24 +13,24 @@ import { predictionMessages } from './predictionMessages.ts';
  */
 export function startThere(
   { outcomes, round }: Pick<PlacedAnew, 'outcomes' | 'round'>,
-  ties: TiedGuests,
+  localResources: TiedGuests,
 ): ResourceOutcome[] {
   return outcomes.map((outcome) => {
     const { fate, to } = outcome;
     if (to === null) return outcome;
-    if (fate === 'moves') return moveThere(outcome, to, ties, 'stays');
-    return fate === 'recovers' ? started(outcome, to, round, ties) : outcome;
+    if (fate === 'moves') return moveThere(outcome, to, localResources, 'stays');
+    return fate === 'recovers' ? started(outcome, to, round, localResources) : outcome;
   });
 }
 
-function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, ties: TiedGuests): ResourceOutcome {
+function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, localResources: TiedGuests): ResourceOutcome {
   const { sid } = outcome;
   const failed: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
   let to = first;
   let before = '';
   for (;;) {
-    const { can, why, notes } = ties.start(sid, to);
+    const { can, why, notes } = localResources.start(sid, to);
     if (can === true) return { ...outcome, to, why: sentences(before, notes) };
     const isUncertain = can === null;
     const reason = joinSentences(
@@ -60,9 +60,9 @@ function started(outcome: ResourceOutcome, first: string, round: ForeseenRound, 
 }
 
 /** Returns caveats that count the resources whose start cannot be predicted. */
-export function startUnknowns(outcomes: readonly ResourceOutcome[], ties: TiedGuests): string[] {
+export function startUnknowns(outcomes: readonly ResourceOutcome[], localResources: TiedGuests): string[] {
   const unsure = outcomes.filter(({ fate, to }) => fate === 'unknown' && to !== null);
-  const unread = unsure.filter(({ sid }) => !ties.isRead(sid)).length;
+  const unread = unsure.filter(({ sid }) => !localResources.isRead(sid)).length;
   return [
     ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),
     ...(unsure.length === unread

@@ -43,7 +43,7 @@ export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string
   const read: Read = {
     snapshot,
     services,
-    ties: new TiedGuests(snapshot),
+    localResources: new TiedGuests(snapshot),
     missing: [
       ...(isSplit ? [predictionMessages.networkSplit()] : []),
       ...missingInputs(snapshot),
@@ -64,7 +64,7 @@ export function foreseeLosses(reported: ClusterSnapshot): (lost: readonly string
 interface Read {
   readonly snapshot: ClusterSnapshot;
   readonly services: ReportedServices;
-  readonly ties: TiedGuests;
+  readonly localResources: TiedGuests;
   readonly missing: readonly string[];
   /** Returns why a resource's target cannot be predicted, or `null` if it can. */
   readonly whyUnclear: (sid: string) => string | null;
@@ -75,7 +75,7 @@ interface Read {
 }
 
 function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
-  const { snapshot, services, ties, missing, unmanaged } = read;
+  const { snapshot, services, localResources, missing, unmanaged } = read;
   const offline = new Set(nodeNames);
   const lost = [...offline];
   const strangers = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
@@ -91,7 +91,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   const down = new Set([...offline, ...(loss?.resets ?? [])]);
   const outcomes = (
     placed !== null
-      ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, ties)
+      ? startThere({ ...placed, outcomes: placed.outcomes.map((outcome) => asFarAsReported(outcome, read)) }, localResources)
       : snapshot.resources.map((resource) =>
           loss !== null
             ? withoutQuorum(resource, offline, loss)
@@ -102,7 +102,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
   )
     .map((outcome) => stopsWithNode(outcome, down, read))
     .filter(({ fate }) => fate !== 'stays');
-  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(outcomes, ties));
+  unknowns.push(...(placed?.caveats ?? []), ...startUnknowns(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
     lost,
@@ -115,7 +115,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && down.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
-    targets: targetsAfter(snapshot.nodes, ties.guestOf, down, outcomes),
+    targets: targetsAfter(snapshot.nodes, localResources.guestOf, down, outcomes),
     brokenRules: quorum.holds === true ? brokenRules(snapshot, outcomes, services.leftOut) : [],
     timeline: timelineOf({
       lost,

@@ -1,4 +1,4 @@
-import type { GuestTies, HostDevice, TiedStorage } from '../../contract/model/guestTies.ts';
+import type { GuestLocalResources, HostDevice, TiedStorage } from '../../contract/model/guestTies.ts';
 import { localResourceMessages } from './localResourceMessages.ts';
 import { presence } from './startReasons.ts';
 import type { Reasons, TieQuestion } from './tieJudgement.ts';
@@ -8,27 +8,27 @@ import type { Reasons, TieQuestion } from './tieJudgement.ts';
  * rejects passed-through devices. A container is stopped, moved and started (Proxmox VE administration guide).
  */
 export function moveReasons(question: TieQuestion): Reasons {
-  const { ties, to, kind } = question;
+  const { localResources, to, kind } = question;
   const isContainer = kind === 'lxc';
   const against: string[] = [];
   const unknown: string[] = [];
-  for (const storage of ties.storages) {
+  for (const storage of localResources.storages) {
     presence(storage, question, { against, unknown });
     if (storage.shared === null)
       unknown.push(localResourceMessages.sharedFlagMissing({ storage: storage.name }));
     else if (!storage.shared && storage.use === 'file')
       unknown.push(localResourceMessages.localFileMayBlock({ storage: storage.name, node: to }));
   }
-  for (const device of ties.hostDevices) {
+  for (const device of localResources.hostDevices) {
     if (!isContainer) machineDevice(device, { against, unknown });
     else unknown.push(localResourceMessages.deviceMayBeAbsent({ device: device.key, node: to }));
   }
-  for (const path of ties.hostPaths)
+  for (const path of localResources.hostPaths)
     against.push(
       isContainer ? localResourceMessages.bindMount({ path }) : localResourceMessages.hostDisk({ path }),
     );
   copying(question, { against, unknown });
-  return { against, unknown, notes: against.length > 0 ? [] : copied(ties, question) };
+  return { against, unknown, notes: against.length > 0 ? [] : copied(localResources, question) };
 }
 
 /** Storage types whose disks Proxmox can migrate, and the subset that can also migrate a container's snapshots. */
@@ -40,10 +40,10 @@ const sendsSnapshots: ReadonlySet<string> = new Set(['btrfs', 'zfspool']);
  * a template is needed by its clones, and a running VM cannot take its snapshots along unless they are replicated.
  */
 function copying(
-  { ties, to, kind, isTemplate, storages }: TieQuestion,
+  { localResources, to, kind, isTemplate, storages }: TieQuestion,
   { against, unknown }: { readonly against: string[]; readonly unknown: string[] },
 ): void {
-  const local = ties.storages.filter(isLocalDisk).map(({ name }) => name);
+  const local = localResources.storages.filter(isLocalDisk).map(({ name }) => name);
   if (local.length === 0) return;
   const names = local.join(', ');
   // A storage that the target lacks has already been reported.
@@ -55,9 +55,9 @@ function copying(
     if (type === null) unknown.push(localResourceMessages.storageTypeMissing({ storage: name }));
     else if (!sendable.has(type))
       against.push(localResourceMessages.storageCannotMigrate({ storage: name, type }));
-  if (ties.isLinkedClone === true) against.push(localResourceMessages.linkedClone({ storages: names }));
+  if (localResources.isLinkedClone === true) against.push(localResourceMessages.linkedClone({ storages: names }));
   if (isTemplate) unknown.push(localResourceMessages.templateMayHaveClones({ storages: names }));
-  if (ties.hasSnapshot !== true || ties.replicatedTo?.includes(to) === true) return;
+  if (localResources.hasSnapshot !== true || localResources.replicatedTo?.includes(to) === true) return;
   if (kind !== 'lxc') {
     against.push(localResourceMessages.snapshotNotReplicated({ storages: names, node: to }));
     return;
@@ -76,7 +76,7 @@ function machineDevice(
   else unknown.push(localResourceMessages.mappingMustSupportLive({ device: key, mapping }));
 }
 
-function copied({ storages, replicatedTo }: GuestTies, { to, kind }: TieQuestion): string[] {
+function copied({ storages, replicatedTo }: GuestLocalResources, { to, kind }: TieQuestion): string[] {
   const local = storages.filter(isLocalDisk).map(({ name }) => name);
   if (local.length === 0) return [];
   const params = { storages: local.join(', '), node: to };

@@ -8,11 +8,11 @@ import type { Reasons, TieQuestion } from './tieJudgement.ts';
  * guide).
  */
 export function startReasons(question: TieQuestion): Reasons {
-  const { ties, to } = question;
+  const { localResources, to } = question;
   const against: string[] = [];
   const unknown: string[] = [];
   const notes: string[] = [];
-  for (const storage of ties.storages) {
+  for (const storage of localResources.storages) {
     if (storage.shared !== false) sharedStorage(storage, question, { against, unknown });
     else if (storage.use === 'file') {
       presence(storage, question, { against, unknown });
@@ -22,8 +22,8 @@ export function startReasons(question: TieQuestion): Reasons {
     else if (storage.use === 'cloudInit') presence(storage, question, { against, unknown });
     else localDisk(storage, question, { against, unknown, notes });
   }
-  for (const device of ties.hostDevices) hostDevice(device, question, { against, unknown });
-  for (const path of ties.hostPaths) unknown.push(localResourceMessages.pathMayBeAbsent({ path, node: to }));
+  for (const device of localResources.hostDevices) hostDevice(device, question, { against, unknown });
+  for (const path of localResources.hostPaths) unknown.push(localResourceMessages.pathMayBeAbsent({ path, node: to }));
   return { against, unknown, notes };
 }
 
@@ -69,10 +69,10 @@ function localDisk(
   lists: Lists & { readonly notes: string[] },
 ): void {
   const { name } = storage;
-  const { from, to, ties } = question;
-  if (ties.replicatedTo === null)
+  const { from, to, localResources } = question;
+  if (localResources.replicatedTo === null)
     lists.unknown.push(localResourceMessages.replicationUnknown({ storage: name, node: to }));
-  else if (ties.replicatedTo.includes(to)) {
+  else if (localResources.replicatedTo.includes(to)) {
     lists.notes.push(localResourceMessages.startsFromReplica({ storage: name }));
     presence(storage, question, lists);
   } else

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestTies, NodeStorage } from '../../contract/model/guestTies.ts';
+import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestTies.ts';
 import { localResourceMessages } from './localResourceMessages.ts';
 
 /** The input of a placement check: a guest, its local resources and a target node. */
@@ -10,7 +10,7 @@ export interface TieQuestion {
   /** The current node, or `null` if it was not reported. */
   readonly from: string | null;
   readonly to: string;
-  readonly ties: GuestTies;
+  readonly localResources: GuestLocalResources;
   /** The target node's storages by name, or `null` if they were not reported. */
   readonly storages: ReadonlyMap<string, NodeStorage> | null;
 }

@@ -48,8 +48,8 @@ export class TiedGuests {
 
   #check(sid: string, node: string, check: typeof startReasons): Reasons {
     const guest = this.#guests.get(sid);
-    const ties = guest?.ties ?? null;
-    if (guest === undefined || ties === null)
+    const localResources = guest?.ties ?? null;
+    if (guest === undefined || localResources === null)
       return { against: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
     if (guest.node === node) return { against: [], unknown: [], notes: [] };
     const reasons = check({
@@ -57,7 +57,7 @@ export class TiedGuests {
       isTemplate: guest.template,
       from: guest.node,
       to: node,
-      ties,
+      localResources,
       storages: this.#storages.get(node) ?? null,
     });
     return { ...reasons, unknown: [...this.#tooLarge(guest, node), ...reasons.unknown] };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
@@ -13,7 +13,7 @@ import {
   buildFencing,
   buildGroup,
   buildMaster,
-  buildTies,
+  buildLocalResources,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
@@ -56,12 +56,12 @@ describe('the placement explanation', () => {
   });
 
   it('predicts no move that a passed-through device prevents', () => {
-    const placed = (ties: GuestTies | null) =>
+    const placed = (ties: GuestLocalResources | null) =>
       explain({
         rules: [prefer({ pve1: 1 })],
         guests: [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { ties })],
       });
-    const tied = placed(buildTies({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
+    const tied = placed(buildLocalResources({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
     assert.equal(tied.movement, 'stays');
     const reason = localResourceMessages.passthroughBlocksLive({ device: 'hostpci0' });
     assert.deepEqual(tied.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);

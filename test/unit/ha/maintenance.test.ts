@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
@@ -7,7 +7,7 @@ import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts'
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
 import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
-import { buildCluster, buildFencing, buildLrm, buildNode, buildTies } from '../../support/fleetBuilders.ts';
+import { buildCluster, buildFencing, buildLrm, buildNode, buildLocalResources } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';
@@ -86,13 +86,13 @@ describe('maintenance readiness', () => {
   });
 
   it('is blocked by a local disk or device that prevents a migration', () => {
-    const tied = (ties: Partial<GuestTies> | null, fields: Partial<ClusterSnapshot> = {}) =>
+    const tied = (ties: Partial<GuestLocalResources> | null, fields: Partial<ClusterSnapshot> = {}) =>
       maintenanceReadiness(
         five({
           guests: [
             guest(101, 'pve1'),
             guest(102, 'pve2'),
-            guest(103, 'pve3', { ties: ties === null ? null : buildTies(ties) }),
+            guest(103, 'pve3', { ties: ties === null ? null : buildLocalResources(ties) }),
           ],
           ...fields,
         }),

@@ -1,7 +1,7 @@
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
-import { buildCluster, buildNode, buildResource, buildTies } from '../../support/fleetBuilders.ts';
+import { buildCluster, buildNode, buildResource, buildLocalResources } from '../../support/fleetBuilders.ts';
 
 export const gib = 1024 ** 3;
 
@@ -48,7 +48,7 @@ export function guest(vmid: number, node: string, fields: Partial<Guest> = {}): 
     memoryBytes: gib,
     maxMemoryBytes: 4 * gib,
     maxDiskBytes: null,
-    ties: buildTies(),
+    ties: buildLocalResources(),
     ...fields,
   };
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { Guest } from '../../../src/contract/model/guest.ts';
-import type { GuestTies, NodeStorage, TiedStorage } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources, NodeStorage, TiedStorage } from '../../../src/contract/model/guestTies.ts';
 import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import { TiedGuests } from '../../../src/ha/ties/tiedGuests.ts';
-import { buildNode, buildTies } from '../../support/fleetBuilders.ts';
+import { buildNode, buildLocalResources } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { guest } from './pictureBuilders.ts';
 
@@ -17,7 +17,7 @@ const has = (
 const usual = [has('ceph'), has('local-lvm', false), has('local', false)];
 
 interface Case {
-  readonly ties: Partial<GuestTies> | null;
+  readonly ties: Partial<GuestLocalResources> | null;
   readonly storages?: readonly NodeStorage[] | null;
   readonly kind?: Guest['kind'];
   readonly isTemplate?: boolean;
@@ -37,7 +37,7 @@ function check(
         guest(101, 'pve1', {
           kind: kind ?? 'qemu',
           template: isTemplate,
-          ties: ties === null ? null : buildTies(ties),
+          ties: ties === null ? null : buildLocalResources(ties),
         }),
       ],
       nodes: [
@@ -157,7 +157,7 @@ describe('starting a guest on another node', () => {
 
   it('always works on its current node', () => {
     const tied = new TiedGuests({
-      guests: [guest(101, 'pve1', { ties: buildTies({ storages: [disk('local-lvm', false)] }) })],
+      guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
       nodes: [buildNode('pve1', { storages: [...usual] })],
     });
     assert.equal(tied.start('vm:101', 'pve1').can, true);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
@@ -13,7 +13,7 @@ import {
   buildLrm,
   buildMaster,
   buildNode,
-  buildTies,
+  buildLocalResources,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
@@ -635,8 +635,8 @@ describe('the node failure prediction compared with the engine', () => {
 });
 
 describe('a guest that HA places where it cannot start', () => {
-  const local = (fields: Partial<GuestTies> = {}): GuestTies =>
-    buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }], ...fields });
+  const local = (fields: Partial<GuestLocalResources> = {}): GuestLocalResources =>
+    buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }], ...fields });
   const { nodes, guests } = pictureWith();
   const having = nodes.map((node) => ({
     ...node,
@@ -645,7 +645,7 @@ describe('a guest that HA places where it cannot start', () => {
       ...(node.name === 'pve2' ? [] : [{ name: 'nfs', shared: true, available: true, type: null }]),
     ],
   }));
-  const reported = (ties: GuestTies | null, fields: Partial<ClusterSnapshot> = {}) => {
+  const reported = (ties: GuestLocalResources | null, fields: Partial<ClusterSnapshot> = {}) => {
     const answer = whatIf(
       pictureWith({
         nodes: having,
@@ -683,7 +683,7 @@ describe('a guest that HA places where it cannot start', () => {
   });
 
   it('is tried on other nodes up to its relocation limit', () => {
-    const nfs = buildTies({ storages: [{ name: 'nfs', shared: true, use: 'disk' }] });
+    const nfs = buildLocalResources({ storages: [{ name: 'nfs', shared: true, use: 'disk' }] });
     const crowded = [...pictureWith().resources, service(104, 'pve1')];
     const guestsThen = [...guests.slice(0, 2), guest(104, 'pve1'), guest(103, 'pve3', { ties: nfs })];
     const { fated } = reported(null, { resources: crowded, guests: guestsThen });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { configuredTies } from '../../../src/pve/guestTies.ts';
+import { parseLocalResources } from '../../../src/pve/guestTies.ts';
 
-const tiesOf = (kind: 'qemu' | 'lxc', config: object) => configuredTies(kind, { digest: '5ab3', ...config });
+const tiesOf = (kind: 'qemu' | 'lxc', config: object) => parseLocalResources(kind, { digest: '5ab3', ...config });
 const storage = (name: string, use: string, markedShared = false) => ({ name, use, markedShared });
 
 describe("a guest's local resources", () => {
@@ -154,7 +154,7 @@ describe("a guest's local resources", () => {
     ['a hook script without a storage', { digest: '', hookscript: 'hook.pl' }],
   ] as const) {
     it(`are unknown for ${what}`, () => {
-      assert.equal(configuredTies('qemu', config), null);
+      assert.equal(parseLocalResources('qemu', config), null);
     });
   }
 

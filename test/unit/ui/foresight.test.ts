@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../src/base/clock.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
-import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
 import { snapshotForPrediction } from '../../../src/domain/prediction/pictureOf.ts';
@@ -24,7 +24,7 @@ import {
   buildFencing,
   buildMaster,
   buildNode,
-  buildTies,
+  buildLocalResources,
   builtAtMs,
   FakeConnection,
 } from '../../support/fleetBuilders.ts';
@@ -157,12 +157,12 @@ describe('node failure tolerance', () => {
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
     const snapshot = pictureWith();
-    const tied = (ties: GuestTies | null) =>
+    const tied = (ties: GuestLocalResources | null) =>
       stateOf({
         ...snapshot,
         guests: snapshot.guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
       });
-    const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(
       [tied(local).label, tied(local).badge],
       [notTolerated(cannotStart('pve3')), oneGuestDownBadge],
@@ -176,7 +176,7 @@ describe('node failure tolerance', () => {
         reason: new RegExp(`.*${messagePattern(localResourceMessages.configNotLoaded).source}`),
       }),
     );
-    assert.equal(tied(buildTies()).code, failureToleranceMessages.tolerated.code);
+    assert.equal(tied(buildLocalResources()).code, failureToleranceMessages.tolerated.code);
   });
 
   it('is calculated in the background after a cluster settles, and again after a change', async () => {
@@ -198,7 +198,7 @@ describe('node failure tolerance', () => {
     connection.change({ rules: [strict] });
     await clock.advance(3_000);
     assert.equal(model.failureTolerance(id)?.label, notTolerated(noEligibleNode('pve3')));
-    const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     connection.change({ guests: [guest(102, 'pve2', { ties: local })] });
     await clock.advance(3_000);
     assert.equal(model.failureTolerance(id)?.label, notTolerated(cannotStart('pve2'), noEligibleNode('pve3')));
@@ -218,7 +218,7 @@ describe('node failure tolerance', () => {
 
 describe('predictions for a cluster that is slow to evaluate', () => {
   /** Counts the calculations while guests change constantly and each step of the work takes a second. */
-  async function runsInTwoMinutes(ties: GuestTies | null): Promise<number> {
+  async function runsInTwoMinutes(ties: GuestLocalResources | null): Promise<number> {
     const clock = new FakeClock(builtAtMs);
     const busy: Clock = {
       now: () => clock.now(),
@@ -251,7 +251,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
   }
 
   it('are refreshed promptly while they are conclusive, and less often otherwise', async () => {
-    assert.ok((await runsInTwoMinutes(buildTies())) >= 12);
+    assert.ok((await runsInTwoMinutes(buildLocalResources())) >= 12);
     assert.ok((await runsInTwoMinutes(null)) <= 5);
   });
 });
@@ -410,7 +410,7 @@ describe('the records that invalidate a prediction', () => {
       assert.ok(reported.length > 0);
       return reported.flat();
     };
-    const ties = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    const ties = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(await seenAfter({ cpuRatio: 0.5 }), []);
     assert.deepEqual(await seenAfter({ ties }), [id]);
     assert.deepEqual(await seenAfter({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);

@@ -107,7 +107,7 @@ export class StreamHub implements Disposable {
       'x-accel-buffering': 'no',
     });
     const client = new StreamClient(response, keyId, takesParts);
-    const watch = this.#collector.watch({ ties: true });
+    const watch = this.#collector.watch({ guestConfigs: true });
     client.onDidClose = () => {
       watch.dispose();
       this.#clients.delete(client);

@@ -32,7 +32,7 @@ describe('record reuse across rounds', () => {
     await cluster.round();
     const before = cluster.records;
     Object.assign(cluster.lists, { '/nodes/n1/qemu/100/config': { digest: 'd', scsi0: 'ceph:vm-100' } });
-    await cluster.collector.ensureTies([100], 1_000);
+    await cluster.collector.ensureLocalResources([100], 1_000);
     const { resources, nodes, guests } = cluster.records;
     assert.deepEqual(
       guests.map(({ ties }) => ties?.storages.map(({ name }) => name)),

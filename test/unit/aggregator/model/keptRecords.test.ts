@@ -14,14 +14,14 @@ type Row = Record<string, unknown>;
 /** The Proxmox lists of a small cluster that changes randomly between rounds. */
 class World {
   readonly lists: Partial<Record<PveListName, Row[]>>;
-  readonly ties = new Map<number, CachedLocalResources>();
+  readonly localResources = new Map<number, CachedLocalResources>();
   replicas: ReadonlyMap<number, readonly string[]> | null = null;
   readonly #random: Random;
 
   constructor(random: Random) {
     this.#random = random;
     const vmids = Array.from({ length: 12 }, (_, index) => 100 + index);
-    for (const vmid of vmids.slice(0, 8)) this.#readTies(vmid);
+    for (const vmid of vmids.slice(0, 8)) this.#readLocalResources(vmid);
     this.lists = {
       status: [
         { type: 'cluster', name: 'prod', quorate: 1, nodes: 2, version: 3 },
@@ -68,10 +68,10 @@ class World {
     return { id: `service:${sid}`, type: 'service', sid, node: 'pve1', state: 'started', group: 'g' };
   }
 
-  #readTies(vmid: number): void {
+  #readLocalResources(vmid: number): void {
     const storages = [{ name: 'nas', use: 'disk', markedShared: this.#random.next() < 0.5 } as const];
     const value = { storages, hostDevices: [], hostPaths: [], isLinkedClone: false, hasSnapshot: false };
-    this.ties.set(vmid, { value, readAtMs: this.#random.between(1, 9) });
+    this.localResources.set(vmid, { value, readAtMs: this.#random.between(1, 9) });
   }
 
   /** Applies one random change. */
@@ -106,8 +106,8 @@ class World {
       () =>
         Object.assign(pick(haResources), { state: pick(['started', 'stopped', undefined]), comment: 'c' }),
       () => Object.assign(pick(haGroups), { nofailback: pick([0, 1]) }),
-      () => this.#readTies(Number(guest.vmid)),
-      () => this.ties.delete(Number(guest.vmid)),
+      () => this.#readLocalResources(Number(guest.vmid)),
+      () => this.localResources.delete(Number(guest.vmid)),
       () => {
         this.replicas = new Map([[Number(guest.vmid), ['pve2']]]);
       },
@@ -171,7 +171,7 @@ describe('reused records', () => {
           },
           duplicateOf: null,
           traits: noTraitsKnown,
-          ties: { entries: world.ties, replicas: world.replicas },
+          localResources: { entries: world.localResources, replicas: world.replicas },
         };
         const anew = buildRecords(parts, context, remembered(records));
         const next = buildRecords(parts, context, records);

@@ -3,7 +3,7 @@ import type { BuildContext } from '../../../../src/aggregator/model/buildContext
 import { noTraitsKnown } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts } from '../../../../src/aggregator/model/clusterParts.ts';
-import { noTiesKnown } from '../../../../src/aggregator/model/tieRecords.ts';
+import { noLocalResources } from '../../../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { readingOf } from '../../../support/readings.ts';
 
@@ -37,7 +37,7 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
         error: null,
       },
       duplicateOf: null,
-      ties: noTiesKnown,
+      localResources: noLocalResources,
       traits: noTraitsKnown,
     };
     records = buildRecords(parts, context, records);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestTies, sharedStorages, storagesByNode } from '../../../../src/aggregator/model/tieRecords.ts';
+import { guestLocalResources, sharedStorages, storagesByNode } from '../../../../src/aggregator/model/tieRecords.ts';
 
 const row = (node: string, storage: string, shared: boolean | null, status: string | null = 'available') => ({
   node,
@@ -52,7 +52,7 @@ describe('node storages', () => {
 });
 
 describe("a guest's local resources", () => {
-  const ties = {
+  const localResources = {
     storages: [
       { name: 'lun', use: 'disk', markedShared: true },
       { name: 'local-lvm', use: 'disk', markedShared: false },
@@ -63,18 +63,18 @@ describe("a guest's local resources", () => {
     isLinkedClone: true,
     hasSnapshot: false,
   } as const;
-  const readings = new Map([[101, { value: ties, readAtMs: 5 }]]);
+  const readings = new Map([[101, { value: localResources, readAtMs: 5 }]]);
   const shared = new Map([
     ['lun', false],
     ['local-lvm', false],
   ]);
 
   it('are unknown until its configuration is read', () => {
-    assert.equal(guestTies(102, { entries: readings, replicas: new Map() }, shared), null);
+    assert.equal(guestLocalResources(102, { entries: readings, replicas: new Map() }, shared), null);
   });
 
   it("take each storage's shared flag from the volume or the nodes", () => {
-    assert.deepEqual(guestTies(101, { entries: readings, replicas: null }, shared), {
+    assert.deepEqual(guestLocalResources(101, { entries: readings, replicas: null }, shared), {
       readAtMs: 5,
       storages: [
         { name: 'lun', shared: true, use: 'disk' },
@@ -91,7 +91,7 @@ describe("a guest's local resources", () => {
 
   it('distinguish replication targets, no replication and unknown replication', () => {
     const of = (replicas: ReadonlyMap<number, readonly string[]> | null) =>
-      guestTies(101, { entries: readings, replicas }, shared)?.replicatedTo;
+      guestLocalResources(101, { entries: readings, replicas }, shared)?.replicatedTo;
     assert.deepEqual(of(new Map([[101, ['pve2']]])), ['pve2']);
     assert.deepEqual(of(new Map([[102, ['pve2']]])), []);
     assert.equal(of(null), null);

@@ -154,7 +154,7 @@ export class FakeCollector implements FleetCollector {
     return Promise.resolve();
   }
 
-  ensureTies(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void> {
+  ensureLocalResources(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void> {
     this.calls.push(`ensureTies ${clusterKey} ${[...vmids].join()} ${waitMs}`);
     return Promise.resolve();
   }

@@ -5,12 +5,12 @@ import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMess
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildGuest, buildNode, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildNode, buildStorage, buildLocalResources } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline } from '../expectedText.ts';
 import { openAlarms } from './support.ts';
 
-const onLocal = buildTies({ storages: [{ name: 'local-zfs', shared: false, use: 'disk' }] });
+const onLocal = buildLocalResources({ storages: [{ name: 'local-zfs', shared: false, use: 'disk' }] });
 
 const fullStorage = (storage: string, percent: string, impact: string) =>
   headline(
@@ -75,7 +75,7 @@ describe('capacity alarms', () => {
 
   it('list the storages of a guest with an I/O error, most severe first', async () => {
     const bench = await openAlarms();
-    const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
+    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
     await bench.change(
       {},
       {

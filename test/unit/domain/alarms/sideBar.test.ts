@@ -22,7 +22,7 @@ import {
   buildNode,
   buildResource,
   buildStorage,
-  buildTies,
+  buildLocalResources,
   buildView,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -93,7 +93,7 @@ describe('alarms in the side bar', () => {
   });
 
   it('warn that a full storage may prevent the restart', async () => {
-    const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
+    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
     await bench.change(
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },

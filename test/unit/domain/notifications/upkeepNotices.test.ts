@@ -5,7 +5,7 @@ import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMe
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildGuest, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildStorage, buildLocalResources } from '../../../support/fleetBuilders.ts';
 import { headline } from '../expectedText.ts';
 import { notificationPattern, openNotificationFixture } from './support.ts';
 
@@ -48,7 +48,7 @@ describe('backup, replication and storage notifications', () => {
 
   it('list two full storages with their own usage and impact', async () => {
     const bench = await openNotificationFixture();
-    const ties = buildTies({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
+    const ties = buildLocalResources({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
     bench.change(
       {},
       {

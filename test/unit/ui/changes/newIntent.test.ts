@@ -7,7 +7,7 @@ import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
-const ties = (storage: string) => ({
+const localResources = (storage: string) => ({
   readAtMs: 0,
   storages: [{ name: storage, shared: true, use: 'disk' as const }],
   hostDevices: [],
@@ -34,7 +34,7 @@ describe('a new intent document', () => {
           storages: [storage('local'), storage('san', false), storage('ceph'), storage('nas')],
         }),
       ],
-      guests: [buildGuest(100), buildGuest(101), buildGuest(103, { ties: ties('nas') })],
+      guests: [buildGuest(100), buildGuest(101), buildGuest(103, { ties: localResources('nas') })],
     });
     const { examples, ...rest } = place;
     assert.deepEqual(rest, { cluster: 'prod', node: 'pve2', vmid: 102, storage: 'nas' });
