@@ -162,7 +162,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
   };
 
   /** Returns the stored result of a step; `null` while it is neither finished nor being recovered. */
-  const toldSoFar = (vmid: number): Reported | null => {
+  const storedResult = (vmid: number): Reported | null => {
     if (isRecovering(vmid)) return { status: 'running', outcome: null, message: 'being looked up' };
     const store = new DatabaseSync(storeFile, { readOnly: true });
     const found = store
@@ -293,7 +293,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
         if (ends !== null) break;
         await wait(50);
         if (check <= 40 || parts.length > 1 || !parts.some((part) => isRecovering(part.vmid))) continue;
-        const soFar = parts.flatMap((part) => toldSoFar(part.vmid) ?? []);
+        const soFar = parts.flatMap((part) => storedResult(part.vmid) ?? []);
         if (soFar.length === parts.length) ends = soFar;
       }
       const label = `seed ${seed}, ${name}${badEnd === null ? '' : ` (${badEnd})`} after ${requests} ${what}`;

@@ -7,7 +7,7 @@ import { withLimit } from './withLimit.ts';
 /** Distinguishes identically configured clusters by their certificate authority. */
 
 /** How long to wait for the CA fingerprints. An address that does not report one in time is trusted without it. */
-const toldWithinMs = 1_000;
+const caTimeoutMs = 1_000;
 
 /** The fingerprint of the cluster's CA, as one address reports it. */
 export type ReportedAuthority = SlowPoller<string>;
@@ -45,13 +45,13 @@ export class TwinCheck {
   async isTwin(own: ReportedAuthority): Promise<boolean> {
     this.#first ??= own;
     const first = this.#first;
-    const told = Promise.all([own.readIfDue(), first.readIfDue()]);
+    const reads = Promise.all([own.readIfDue(), first.readIfDue()]);
     if (own === first) return false;
-    await withLimit(told, this.#clock, toldWithinMs);
+    await withLimit(reads, this.#clock, caTimeoutMs);
     const differ = (): boolean => own.value !== null && first.value !== null && own.value !== first.value;
     if (!differ()) return false;
     // The cluster's CA may have been replaced since it was read.
-    await withLimit(Promise.all([own.readNow(), first.readNow()]), this.#clock, toldWithinMs);
+    await withLimit(Promise.all([own.readNow(), first.readNow()]), this.#clock, caTimeoutMs);
     return differ();
   }
 }

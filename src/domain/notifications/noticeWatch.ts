@@ -202,7 +202,7 @@ export class NotificationMonitor implements Disposable {
   }
 
   /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
-  #notify(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, alsoTold: readonly DueTransition[] = []): void {
+  #notify(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, covered: readonly DueTransition[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
     const { model, entries, transitions } = subject;
     const isAsReported = ({ alarm, cell }: DueTransition): boolean =>
@@ -214,7 +214,7 @@ export class NotificationMonitor implements Disposable {
       buttons: notificationButtons(subject),
       holds: () =>
         entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
-        [...transitions, ...alsoTold].some(isAsReported),
+        [...transitions, ...covered].some(isAsReported),
     });
   }
 }

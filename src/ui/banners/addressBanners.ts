@@ -12,7 +12,7 @@ import { bannerMessages } from './bannerMessages.ts';
 const briefMs = 30_000;
 
 /** Errors that `transportBanners` already reports. */
-const toldElsewhere: ReadonlySet<FleetErrorCode> = new Set(['tlsFingerprintMismatch', 'tlsUntrusted']);
+const transportErrorCodes: ReadonlySet<FleetErrorCode> = new Set(['tlsFingerprintMismatch', 'tlsUntrusted']);
 
 /**
  * Returns warnings for fallback addresses that are failing. They would otherwise go unnoticed while the cluster is
@@ -24,7 +24,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   const serverMs = nowMs - model.clockOffsetMs(entry.connection.id);
   return endpoints.flatMap((endpoint) => {
     const { error, endpointId, url } = endpoint;
-    if (error === null || toldElsewhere.has(error.code) || isOfLostNode(model, entry, endpoint)) return [];
+    if (error === null || transportErrorCodes.has(error.code) || isOfLostNode(model, entry, endpoint)) return [];
     if (error.sinceMs !== null && serverMs - error.sinceMs < briefMs) return [];
     const { what, why, next, buttons } = explainFleetError(error, {
       connectionName: entry.connection.name,

@@ -86,7 +86,7 @@ export class StageRunner implements Disposable {
    */
   #fullUpdateBeganWith: string | null = null;
   #wroteAtMs: number | null = null;
-  #toldAtMs: number | null = null;
+  #publishedAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
@@ -104,8 +104,8 @@ export class StageRunner implements Disposable {
 
   /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
   get wroteAtMs(): number | null {
-    if (!this.#hold.isHeld) this.#toldAtMs = this.#wroteAtMs;
-    return this.#toldAtMs;
+    if (!this.#hold.isHeld) this.#publishedAtMs = this.#wroteAtMs;
+    return this.#publishedAtMs;
   }
 
   /** Discards all cached data, so that the following stages read again. */

@@ -24,23 +24,23 @@ function cutOff(proxmox: FakeProxmox | undefined): void {
   for (const row of rowsOf(proxmox?.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;
 }
 
-const toldBy = (result: ListResult): unknown =>
+const servedBy = (result: ListResult): unknown =>
   result.state === 'read' ? result.rows[0]?.told_by : result.state;
 
 describe('VerifiedReader', () => {
   it('switches to a node with quorum if the preferred one has none', async () => {
     const { clock, nodes, reader } = cluster();
-    assert.equal(toldBy(await reader.read('nodes')), 'n1');
+    assert.equal(servedBy(await reader.read('nodes')), 'n1');
     cutOff(nodes[0]);
     await clock.advance(2_000);
-    assert.equal(toldBy(await reader.read('nodes')), 'n2');
-    assert.equal(toldBy(await reader.read('nodes')), 'n2');
+    assert.equal(servedBy(await reader.read('nodes')), 'n2');
+    assert.equal(servedBy(await reader.read('nodes')), 'n2');
   });
 
   it('keeps the preferred node if none has quorum', async () => {
     const { nodes, reader } = cluster();
     for (const node of nodes) cutOff(node);
-    assert.equal(toldBy(await reader.read('nodes')), 'n1');
+    assert.equal(servedBy(await reader.read('nodes')), 'n1');
   });
 
   it('adds one verification request for concurrent and consecutive reads', async () => {
@@ -75,7 +75,7 @@ describe('VerifiedReader', () => {
     cutOff(nodes[0]);
     await clock.advance(30_000);
     await summary();
-    assert.equal(toldBy(await reader.read('nodes')), 'n2');
+    assert.equal(servedBy(await reader.read('nodes')), 'n2');
   });
 
   it('returns the rules immediately after an upgrade', async () => {
@@ -145,7 +145,7 @@ describe('VerifiedReader', () => {
         return answer;
       });
       await clock.advance(1_000);
-      assert.equal(toldBy(await result), 'n1');
+      assert.equal(servedBy(await result), 'n1');
       return endedMs - startedMs;
     };
     assert.equal(await waitedMs(), 300);

@@ -291,7 +291,7 @@ describe("a cluster's timeline", () => {
         buildGuest(103, { node, status, haManaged: 'notManaged' }),
       ],
     });
-    const toldOf103 = async (): Promise<string[]> =>
+    const eventsOf103 = async (): Promise<string[]> =>
       (await fleet.events()).filter(({ subject }) => subject === 'guest:103').map(brief);
 
     it('marks its guests as down until it returns, regardless of their reported status', async () => {
@@ -301,7 +301,7 @@ describe("a cluster's timeline", () => {
       await fleet.see(snapshot(true, 'unknown'));
       await fleet.see(snapshot(true, 'stopped'));
       await fleet.see(snapshot(false, 'stopped'));
-      assert.deepEqual((await toldOf103()).slice(1), [
+      assert.deepEqual((await eventsOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve3',
       ]);
@@ -314,7 +314,7 @@ describe("a cluster's timeline", () => {
       await fleet.see(snapshot(true, 'running'));
       await fleet.see(snapshot(true, 'stopped', 'pve2'));
       await fleet.see(snapshot(true, 'running', 'pve2'));
-      assert.deepEqual((await toldOf103()).slice(1), [
+      assert.deepEqual((await eventsOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve2',
         'guest guest:103 stopped@pve2>running@pve2',

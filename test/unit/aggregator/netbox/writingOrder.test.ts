@@ -88,13 +88,13 @@ describe('the write order for NetBox', () => {
 
   it('starts nothing after a failure, and rejects once the running work has finished', async () => {
     const { whole, end } = write();
-    const told: unknown[] = [];
-    whole.catch((error: unknown) => told.push(error));
+    const errors: unknown[] = [];
+    whole.catch((error: unknown) => errors.push(error));
     const failure = new Error('no answer');
     await end('device');
     await end('vm');
-    assert.deepEqual([await end('snapshot', failure), told], [['vmInterface'], []]);
-    assert.deepEqual([await end('vmInterface'), told], [[], [failure]]);
+    assert.deepEqual([await end('snapshot', failure), errors], [['vmInterface'], []]);
+    assert.deepEqual([await end('vmInterface'), errors], [[], [failure]]);
   });
 
   it("uses a new connection for each batch, so that NetBox's workers share the load", async () => {

@@ -139,12 +139,12 @@ describe('failover countdowns in the UI', () => {
     const tree = createFleetTree(bench.model, bench.clock);
     assert.equal(tree.isCounting, false);
     const counting = 'attention:c0.prod/node/pve2';
-    let isToldToCount = false;
+    let hasCountdown = false;
     tree.onDidChange(() => {
-      isToldToCount = tree.isCounting;
+      hasCountdown = tree.isCounting;
     });
     for (const id of [counting, nodeId, 'node:c0.prod/pve1']) tree.row(id);
-    assert.equal(isToldToCount, true);
+    assert.equal(hasCountdown, true);
     const announced: (string | null)[] = [];
     tree.onDidChange(({ rows }) => announced.push(...rows));
     await bench.clock.advance(1_000);
