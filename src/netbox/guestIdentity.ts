@@ -39,7 +39,7 @@ export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
 
 /** Evaluates a VM whose guest no longer exists under its cluster and VMID. */
 export function verdictAfterMove({ uuid, mac, name }: Resemblance): Verdict {
-  if (uuid !== false && [uuid, mac, name].filter((trait) => trait === true).length >= 2) return 'same';
+  if (uuid !== false && [uuid, mac, name].filter((matches) => matches === true).length >= 2) return 'same';
   return uuid === true || mac === true ? 'likely' : 'different';
 }
 

@@ -18,7 +18,7 @@ export interface KindFacts {
  * The fields of a VM's sync state that an overwrite flag can protect. The plugin's buttons need the other fields to
  * find the guest.
  */
-export const guestTraits: readonly string[] = [
+export const optionalGuestFields: readonly string[] = [
   'proxmox_vm_name',
   'proxmox_start_at_boot',
   'proxmox_qemu_agent',
@@ -247,7 +247,7 @@ export const kindFacts = {
       'proxmox_cluster_name',
       'proxmox_vm_id',
       'proxmox_vm_type',
-      ...guestTraits,
+      ...optionalGuestFields,
     ],
   }),
   cloudInit: record('/vm-cloudinit/', 'cloud-init record', ['virtual_machine'], {

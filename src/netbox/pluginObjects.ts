@@ -3,7 +3,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
-import { guestTraits, type NetBoxKind } from './kinds.ts';
+import { optionalGuestFields, type NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
@@ -281,7 +281,7 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
 function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): WantedField {
   // Each configuration may reach the cluster at another address.
   if (name === 'proxmox_link') return atFirst(value);
-  if (guestTraits.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);
+  if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.
   return fact(typeof value === 'string' ? value.trim() : value);
 }

@@ -234,10 +234,10 @@ export class SubjectMatching {
   }
 
   #verdictElsewhere(guest: WantedObject, vm: ActualObject): Verdict {
-    const traits = this.#resemblance(guest, vm);
-    if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(traits);
+    const similarity = this.#resemblance(guest, vm);
+    if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(similarity);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
-    return verdictOfUnreadCluster(traits, this.identities.nameOf(vm) === ownName(guest.key));
+    return verdictOfUnreadCluster(similarity, this.identities.nameOf(vm) === ownName(guest.key));
   }
 
   #resemblance(guest: WantedObject, vm: ActualObject) {

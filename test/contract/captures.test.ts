@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { ListResult } from '../../src/aggregator/collector.ts';
-import { noTraitsKnown } from '../../src/aggregator/model/buildContext.ts';
+import { emptyMetadata } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundAnswers } from '../../src/aggregator/model/clusterParts.ts';
 import { noLocalResources } from '../../src/aggregator/model/tieRecords.ts';
@@ -78,7 +78,7 @@ function replay(file: URL): void {
         },
         duplicateOf: null,
         localResources: noLocalResources,
-        traits: noTraitsKnown,
+        metadata: emptyMetadata,
       },
       records,
     );

@@ -18,7 +18,7 @@ import { BalancedViews } from './balancedViews.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { ClusterTraits } from './clusterTraits.ts';
+import { ClusterMetadata } from './clusterTraits.ts';
 import { collectMessages } from './collectMessages.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
@@ -75,7 +75,7 @@ export class ClusterCollector {
   readonly reader: PveClusterReader;
   readonly guestConfigs: GuestConfigCache;
   readonly localResources: LocalResourceTracker;
-  readonly metadata: ClusterTraits;
+  readonly metadata: ClusterMetadata;
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStarts;
   readonly #loadBalancer: BalancedViews;
@@ -119,7 +119,7 @@ export class ClusterCollector {
     });
     this.#missedStarts = new MissedStarts(this.guestConfigs);
     this.#loadBalancer = new BalancedViews(clock);
-    this.metadata = new ClusterTraits({
+    this.metadata = new ClusterMetadata({
       get,
       clock,
       guests: () => this.#records.guests,
@@ -371,7 +371,7 @@ export class ClusterCollector {
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
         localResources: this.localResources.known,
-        traits: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
+        metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
       },
       this.#records,
     );

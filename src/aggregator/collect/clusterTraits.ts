@@ -7,7 +7,7 @@ import {
 } from '../../pve/nodeCertificates.ts';
 import { parsePermissions } from '../../pve/permissions.ts';
 import type { SeenTask } from '../history/historyStore.ts';
-import type { KnownTraits } from '../model/buildContext.ts';
+import type { KnownMetadata } from '../model/buildContext.ts';
 import { missingPrivileges, missingRights } from '../model/missingRights.ts';
 import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
 import { SlowPoller } from './slowPoller.ts';
@@ -25,11 +25,11 @@ const endingEveryMs = 60_000;
 const soonMs = 14 * 24 * 3_600_000;
 
 interface Privileges {
-  readonly missingRights: NonNullable<KnownTraits['missingRights']>;
+  readonly missingRights: NonNullable<KnownMetadata['missingRights']>;
   readonly missingPrivileges: readonly string[];
 }
 
-export interface ClusterTraitsOptions extends BackupResultsOptions {
+export interface ClusterMetadataOptions extends BackupResultsOptions {
   readonly clock: Clock;
   /** Returns the responding node, or `null` if it is not known yet. */
   readonly localNode: () => string | null;
@@ -39,15 +39,15 @@ export interface ClusterTraitsOptions extends BackupResultsOptions {
  * Tracks slowly changing cluster data: the credential's privileges, node certificates, failed backups and unexpected
  * stops. It is read in the background, and the next round adds it to the records.
  */
-export class ClusterTraits {
+export class ClusterMetadata {
   readonly stops = new UnaskedStops();
   readonly #backups: BackupResults;
   readonly #privileges: SlowPoller<Privileges>;
-  readonly #certificates: SlowPoller<NonNullable<KnownTraits['certificates']>>;
+  readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
-  readonly #localNode: ClusterTraitsOptions['localNode'];
+  readonly #localNode: ClusterMetadataOptions['localNode'];
 
-  constructor({ get, clock, localNode, guests }: ClusterTraitsOptions) {
+  constructor({ get, clock, localNode, guests }: ClusterMetadataOptions) {
     this.#backups = new BackupResults({ get, guests });
     this.#localNode = localNode;
     this.#privileges = new SlowPoller<Privileges>({
@@ -88,7 +88,7 @@ export class ClusterTraits {
     });
   }
 
-  get known(): Omit<KnownTraits, 'missedStarts'> {
+  get known(): Omit<KnownMetadata, 'missedStarts'> {
     return {
       missingRights: this.#privileges.value?.missingRights ?? null,
       missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],

@@ -53,7 +53,7 @@ const graceMs = 400;
 /** How late a scheduled round may be before a request triggers one immediately. */
 const spareMs = 1_000;
 /** How long a refresh waits for privileges and certificates before it continues without them. */
-const traitsLimitMs = 1_000;
+const metadataTimeoutMs = 1_000;
 
 interface Member {
   readonly collector: ClusterCollector;
@@ -261,7 +261,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         chosen.map(async (member) => {
           const joins = member.collector.reader.isBusy;
           // The user may have just changed privileges, which affect what this round reads.
-          await withLimit(member.collector.metadata.readNow(), clock, traitsLimitMs);
+          await withLimit(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
           await member.loop.runNow();
           if (!joins) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.

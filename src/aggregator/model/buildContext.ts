@@ -6,7 +6,7 @@ import type { UnaskedStop } from '../../contract/model/unaskedStop.ts';
 import type { KnownLocalResources } from './tieRecords.ts';
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
-export interface KnownTraits {
+export interface KnownMetadata {
   readonly missingRights: readonly MissingRight[] | null;
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
@@ -22,7 +22,7 @@ export interface KnownTraits {
   readonly missedStarts: readonly number[];
 }
 
-export const noTraitsKnown: KnownTraits = {
+export const emptyMetadata: KnownMetadata = {
   missingRights: null,
   missingPrivileges: [],
   certificates: null,
@@ -50,5 +50,5 @@ export interface BuildContext {
   /** The key of another configured cluster that is the same Proxmox cluster. */
   readonly duplicateOf: string | null;
   readonly localResources: KnownLocalResources;
-  readonly traits: KnownTraits;
+  readonly metadata: KnownMetadata;
 }

@@ -57,7 +57,7 @@ export function buildNodes(
       uptimeS: row?.uptime ?? null,
       votes: votes.get(name) ?? null,
       level: member.level ?? row?.level ?? null,
-      sslFingerprint: row?.ssl_fingerprint ?? context.traits.certificates?.byNode.get(name) ?? null,
+      sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,
       lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
       storages: storages === null ? null : seenStorages(storages.get(name) ?? [], row),

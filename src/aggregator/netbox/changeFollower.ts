@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetCollector } from '../collector.ts';
-import { FleetTraits } from './fleetTraits.ts';
+import { FleetSignatures } from './fleetTraits.ts';
 import { SyncThrottle } from './followPace.ts';
 import { GuestWatch } from './guestWatch.ts';
 import type { RunRequest } from './netboxRun.ts';
@@ -36,7 +36,7 @@ const wholeAfterMs = 5 * 60_000;
 /** Triggers NetBox syncs after changes: an incremental sync right away, and one full sync later. */
 export class ChangeFollower implements Disposable {
   readonly #options: ChangeFollowerOptions;
-  readonly #traits = new FleetTraits();
+  readonly #signatures = new FleetSignatures();
   readonly #throttle: SyncThrottle;
   readonly #watch: GuestWatch;
   readonly #owned: Disposable[] = [];
@@ -60,12 +60,12 @@ export class ChangeFollower implements Disposable {
   /** Starts watching the clusters. */
   start(): void {
     const { collector } = this.#options;
-    this.#traits.take(collector.snapshot());
+    this.#signatures.take(collector.snapshot());
     this.#owned.push(
       collector.watch(),
       collector.onDidChange(({ upserted: { nodes, guests }, removed }) => {
         this.#note({ nodes, guests: guests.map((guest) => this.#watch.latest(guest)) });
-        if (this.#traits.forget(removed)) this.#planWhole();
+        if (this.#signatures.forget(removed)) this.#planWhole();
       }),
     );
     this.#watch.start();
@@ -94,7 +94,7 @@ export class ChangeFollower implements Disposable {
   }
 
   #note(seen: Pick<FleetRecords, 'nodes' | 'guests'>): void {
-    const changed = this.#traits.take(seen);
+    const changed = this.#signatures.take(seen);
     for (const subject of changed) this.#changed.add(subject);
     if (changed.length > 0) this.#follow();
   }

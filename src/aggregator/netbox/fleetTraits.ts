@@ -5,16 +5,16 @@ import { subjectOfGuest, subjectOfNode } from './subjects.ts';
  * Tracks the node and guest values that NetBox stores, so that constantly changing load figures do not trigger a
  * sync.
  */
-export class FleetTraits {
-  readonly #traits = new Map<string, string>();
+export class FleetSignatures {
+  readonly #signatures = new Map<string, string>();
 
   /** Stores these records, and returns the keys (`vm:prod/105`) of those whose tracked values changed. */
   take({ nodes, guests }: Pick<FleetRecords, 'nodes' | 'guests'>): string[] {
     const changed: string[] = [];
-    const note = (id: string, subject: string, traits: readonly unknown[]): void => {
-      const text = JSON.stringify(traits);
-      if (this.#traits.get(id) === text) return;
-      this.#traits.set(id, text);
+    const note = (id: string, subject: string, values: readonly unknown[]): void => {
+      const text = JSON.stringify(values);
+      if (this.#signatures.get(id) === text) return;
+      this.#signatures.set(id, text);
       changed.push(subject);
     };
     for (const node of nodes) note(node.id, subjectOfNode(node), [node.online, node.ip]);
@@ -30,6 +30,6 @@ export class FleetTraits {
 
   /** Removes records by ID, and returns whether any of them was tracked. */
   forget(removed: readonly string[]): boolean {
-    return removed.filter((id) => this.#traits.delete(id)).length > 0;
+    return removed.filter((id) => this.#signatures.delete(id)).length > 0;
   }
 }

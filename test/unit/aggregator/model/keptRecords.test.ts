@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type BuildContext, noTraitsKnown } from '../../../../src/aggregator/model/buildContext.ts';
+import { type BuildContext, emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundAnswers } from '../../../../src/aggregator/model/clusterParts.ts';
 import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
@@ -170,7 +170,7 @@ describe('reused records', () => {
             error: null,
           },
           duplicateOf: null,
-          traits: noTraitsKnown,
+          metadata: emptyMetadata,
           localResources: { entries: world.localResources, replicas: world.replicas },
         };
         const anew = buildRecords(parts, context, remembered(records));
@@ -194,7 +194,7 @@ describe('reused records', () => {
     const context = {
       key: 'prod',
       ties: { readings: new Map(), replicas: null },
-      traits: noTraitsKnown,
+      traits: emptyMetadata,
       endpoints: [],
       views: [],
     } as never;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { BuildContext } from '../../../../src/aggregator/model/buildContext.ts';
-import { noTraitsKnown } from '../../../../src/aggregator/model/buildContext.ts';
+import { emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts } from '../../../../src/aggregator/model/clusterParts.ts';
 import { noLocalResources } from '../../../../src/aggregator/model/tieRecords.ts';
@@ -38,7 +38,7 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
       },
       duplicateOf: null,
       localResources: noLocalResources,
-      traits: noTraitsKnown,
+      metadata: emptyMetadata,
     };
     records = buildRecords(parts, context, records);
   }
