@@ -2,8 +2,8 @@
 // Usage: node scripts/writeVerbMenus.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type Manifest, withVerbMenus } from './lib/verbMenus.ts';
+import { type Manifest, withOperationMenus } from './lib/verbMenus.ts';
 
 const file = fileURLToPath(new URL('../package.json', import.meta.url));
 const manifest = JSON.parse(readFileSync(file, 'utf8')) as Manifest;
-writeFileSync(file, `${JSON.stringify(withVerbMenus(manifest), null, 2)}\n`);
+writeFileSync(file, `${JSON.stringify(withOperationMenus(manifest), null, 2)}\n`);

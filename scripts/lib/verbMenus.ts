@@ -1,7 +1,7 @@
 import {
   declarationOf,
-  type GuestVerb,
-  guestVerbNames,
+  type GuestOperation,
+  guestOperationNames,
 } from '../../src/contract/operate/guest/guestVerbs.ts';
 
 /** Generates the commands and menu entries for guest operations in the extension's manifest. */
@@ -30,7 +30,7 @@ const onPage =
   "webviewId =~ /^proxbox\\.(haStatus|guest|timeline)$/ && (webviewSection == 'guest' || webviewSection == 'ha' && hasGuest)";
 
 /** Returns an operation's manifest entries by list name. Menus hide operations that do not apply to a row. */
-function entriesOf(operation: GuestVerb): Readonly<Record<string, Entry>> {
+function entriesOf(operation: GuestOperation): Readonly<Record<string, Entry>> {
   const { title, icon, command, menu, takes, stops } = declarationOf(operation);
   const prompts = stops !== null || Object.values(takes).some(({ isOptional }) => isOptional !== true);
   return {
@@ -60,8 +60,8 @@ function entriesOf(operation: GuestVerb): Readonly<Record<string, Entry>> {
 }
 
 /** Returns the manifest with up-to-date entries for all guest operations. New entries follow the existing ones. */
-export function withVerbMenus<Full extends Manifest>(manifest: Full): Full {
-  const operations = guestVerbNames.map(entriesOf);
+export function withOperationMenus<Full extends Manifest>(manifest: Full): Full {
+  const operations = guestOperationNames.map(entriesOf);
   const merge = (list: string, existing: readonly Entry[]): readonly Entry[] => {
     const generated = new Map(
       operations.flatMap(({ [list]: entry }) => (entry === undefined ? [] : [[entry.command, entry]])),

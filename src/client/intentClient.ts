@@ -31,7 +31,7 @@ import {
 import type { TaskLog } from '../contract/intent/taskLog.ts';
 import type { SharedAcknowledgement } from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
-import type { GuestVerb } from '../contract/operate/guest/guestVerbs.ts';
+import type { GuestOperation } from '../contract/operate/guest/guestVerbs.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import { routePath } from '../contract/routes.ts';
@@ -90,7 +90,7 @@ export interface IntentClient {
   /** Returns the possible values of an operation's option for a guest, given the options chosen so far. */
   optionChoices(
     guest: { readonly cluster: string; readonly vmid: number },
-    verb: GuestVerb,
+    verb: GuestOperation,
     option: string,
     chosen?: Readonly<Record<string, string>>,
   ): Promise<OptionChoices>;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
-import { verbNames } from './operate/verbs.ts';
+import { operationNames } from './operate/verbs.ts';
 import type { StateView, Tone } from './stateView.ts';
 import type { TimedText } from './timedText.ts';
 
@@ -24,7 +24,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Runs an operation on guests or nodes, after confirmation. */
   z.strictObject({
     kind: z.literal('operate'),
-    verb: z.enum(verbNames),
+    verb: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
   }),
   /** Drains a node, after showing the plan for each guest. */

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import type { DispatchedVerb } from '../../src/contract/operate/publishedVerbs.ts';
+import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
 import { eventually } from '../service/harness.ts';
 import { type IntentService, startIntentService, switchOn } from '../service/intentHarness.ts';
 import { clientOf } from '../support/clusterClient.ts';
@@ -35,7 +35,7 @@ export async function measureOperate(): Promise<Figure[]> {
         );
         if (status !== 200) throw new Error(text);
         through.push(performance.now() - beganMs);
-        await ended(service, body as unknown as DispatchedVerb);
+        await ended(service, body as unknown as DispatchedOperation);
       }
       const wanted = verb === 'start' ? 'running' : 'stopped';
       await eventually(
@@ -58,7 +58,7 @@ export async function measureOperate(): Promise<Figure[]> {
   }
 }
 
-async function ended(service: IntentService, { journal_entry_url: url }: DispatchedVerb): Promise<void> {
+async function ended(service: IntentService, { journal_entry_url: url }: DispatchedOperation): Promise<void> {
   await eventually(
     async () => (await service.request('mira', 'GET', url ?? '')).body as unknown as IntentRun,
     ({ state }) => state === 'done',

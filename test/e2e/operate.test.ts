@@ -6,7 +6,7 @@ import { guestOperationMessages } from '../../src/contract/operate/guest/guestOp
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { verbWords } from '../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../src/domain/text/verbWords.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
 import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
@@ -112,7 +112,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('shuts a guest down', async () => {
     await menu('251 netbox', 'Shut Down…');
-    await answer(messagePattern(guestOperationMessages.shutdownWarning), verbWords.shutdown.title);
+    await answer(messagePattern(guestOperationMessages.shutdownWarning), operationLabels.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
     await expectState('251 netbox', guestStateMessages.stopped());
   });
@@ -125,7 +125,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('restarts a guest', async () => {
     await menu('251 netbox', 'Reboot…');
-    await answer(messagePattern(guestOperationMessages.rebootWarning), verbWords.reboot.title);
+    await answer(messagePattern(guestOperationMessages.rebootWarning), operationLabels.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
 
@@ -140,7 +140,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('takes a snapshot before a change', async () => {
     await menu('251 netbox', 'Take Snapshot…');
-    const box = workbench.quickInput().filter({ hasText: verbWords.snapshot.title });
+    const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
     await box.waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-snapshot');
     steps += 1;
@@ -157,7 +157,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.screenshot('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await answer(messagePattern(haImpactMessages.restartsOne), verbWords.migrate.title);
+    await answer(messagePattern(haImpactMessages.restartsOne), operationLabels.migrate.title);
     await expectNotification(
       inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
     );

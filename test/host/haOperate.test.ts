@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
-import { verbWords } from '../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../src/domain/text/verbWords.ts';
 import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -59,7 +59,7 @@ describe('HA operations in a real extension host', () => {
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
-    const { title, stops } = verbWords.remove_from_ha;
+    const { title, stops } = operationLabels.remove_from_ha;
     assert.ok(stops);
     const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
     assert.match(
@@ -113,7 +113,7 @@ describe('HA operations in a real extension host', () => {
     const id = 'ha:ha.lab/vm:104';
     const state = () => parts.services.model.resource(id)?.state;
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
-    await run('proxbox.ha.setState', id, ['stopped'], verbWords.set_ha_state.title);
+    await run('proxbox.ha.setState', id, ['stopped'], operationLabels.set_ha_state.title);
     await run('proxbox.ha.setState', id, ['started'], null);
     await eventually('the error', () => (state() === 'error' ? true : undefined), state);
     await admin('/tasks/faults/clear', {});

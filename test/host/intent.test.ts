@@ -355,17 +355,17 @@ describe('intent documents in a real extension host', () => {
     await eventually('two requests', () => (requests().length === 2 ? true : undefined), requests);
     watched.dispose();
     const rows = requests().map(({ id }) => ({ id: `request/intent/${id}` }));
-    for (const verb of ['approve', 'execute'])
+    for (const decision of ['approve', 'execute'])
       await answering(
         'showErrorMessage',
         (message) =>
           assert.equal(
             message,
-            verb === 'approve'
+            decision === 'approve'
               ? approvalCommandMessages.approveOneAtATime()
               : approvalCommandMessages.executeOneAtATime(),
           ),
-        async () => vscode.commands.executeCommand(`proxbox.deletion.${verb}`, rows[0], rows),
+        async () => vscode.commands.executeCommand(`proxbox.deletion.${decision}`, rows[0], rows),
       );
     let promptCount = 0;
     await answering(

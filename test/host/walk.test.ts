@@ -10,7 +10,7 @@ import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { verbWords } from '../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../src/domain/text/verbWords.ts';
 import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/extension/aggregatorHost.ts';
 import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
@@ -185,7 +185,7 @@ describe("an operator's day", function () {
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
     await command('proxbox.ha.setState', licence, {
       picks: ['stopped'],
-      buttons: [verbWords.set_ha_state.title],
+      buttons: [operationLabels.set_ha_state.title],
     });
     await command('proxbox.ha.setState', licence, { picks: ['started'] });
     await shows(licence, messagePattern(haResourceStateMessages.error));
@@ -223,8 +223,8 @@ describe("an operator's day", function () {
     await command('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
     const { poller: desk } = await parts.write.load();
     const requestId = desk.snapshot('mira')?.requests[0]?.id;
-    const decide = (verb: 'approve' | 'execute', connectionId: string, typed: string) =>
-      command(`proxbox.deletion.${verb}`, { connectionId, requestId }, { typed });
+    const decide = (decision: 'approve' | 'execute', connectionId: string, typed: string) =>
+      command(`proxbox.deletion.${decision}`, { connectionId, requestId }, { typed });
     assert.match(
       (await decide('approve', 'mira', '103'))[0] ?? '',
       messagePattern(approvalRequestMessages.ownRequest),

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
-import { verbNames } from '../../src/contract/operate/verbs.ts';
+import { operationNames } from '../../src/contract/operate/verbs.ts';
 import { armHa, findLeftoverTags, removeRun } from './support/cleanup.ts';
 import { Lab } from './support/lab.ts';
 import { checkUnused, inspectCluster } from './support/preflight.ts';
@@ -105,7 +105,7 @@ async function checkCoverage(labs: readonly Lab[]): Promise<void> {
     const isCovered = (verb: string): boolean =>
       labs.some((lab) => lab.aggregator.succeeded.has(verb) || lab.skippedOperations.has(verb));
     assert.deepEqual(
-      verbNames.filter((verb) => !isCovered(verb)),
+      operationNames.filter((verb) => !isCovered(verb)),
       [],
     );
   });

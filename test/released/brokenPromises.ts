@@ -1,10 +1,10 @@
-import type { Verb } from './schemaPromises.ts';
+import type { Obligation } from './schemaPromises.ts';
 
 /** Compares the recorded interface of a release with the current one. */
 
 interface Field {
   readonly where: string;
-  readonly verb: Verb;
+  readonly verb: Obligation;
   readonly path: string;
   readonly types: readonly string[];
 }
@@ -14,7 +14,7 @@ function readField(line: string): Field | null {
   const match = /^(.+?) (gives|may give|needs|takes) (\S+): (.*)$/.exec(line);
   if (match === null) return null;
   const [, where = '', verb, path = '', types = ''] = match;
-  return { where, verb: verb as Verb, path, types: types.split(' ') };
+  return { where, verb: verb as Obligation, path, types: types.split(' ') };
 }
 
 const isAnswer = ({ verb }: Field): boolean => verb === 'gives' || verb === 'may give';

@@ -28,7 +28,7 @@ export interface JsonSchema {
  * `gives` and `may give` are required and optional response fields. `needs` and `takes` are required and optional
  * request fields.
  */
-export type Verb = 'gives' | 'may give' | 'needs' | 'takes';
+export type Obligation = 'gives' | 'may give' | 'needs' | 'takes';
 
 interface Found {
   readonly types: Set<string>;
@@ -45,7 +45,7 @@ export function schemaPromises(
   const found = new Map<string, Found>();
   visit(schema, '', true, []);
   return [...found].flatMap(([path, { types, isSure }]) => {
-    const verb: Verb = direction === 'answer' ? (isSure ? 'gives' : 'may give') : isSure ? 'needs' : 'takes';
+    const verb: Obligation = direction === 'answer' ? (isSure ? 'gives' : 'may give') : isSure ? 'needs' : 'takes';
     return types.size === 0
       ? []
       : [`${where} ${verb} ${path === '' ? 'value' : path}: ${[...types].sort().join(' ')}`];

@@ -38,11 +38,11 @@ describe('draining a node with 40 guests', () => {
     const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
     const { steps } = requested.body as unknown as DrainPlan;
     assert.equal(steps.length, guestsOnNode);
-    assert.deepEqual(new Set(steps.filter(({ verb }) => verb === 'shutdown').map(({ vmid }) => vmid)), bound);
+    assert.deepEqual(new Set(steps.filter(({ verb: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)), bound);
 
-    const toDo = steps.flatMap(({ verb, vmid, target }): OperateStep[] => {
-      if (verb === 'migrate') return [{ verb, vmid, options: { target } }];
-      return verb === 'shutdown' ? [{ verb, vmid }] : [];
+    const toDo = steps.flatMap(({ verb: operation, vmid, target }): OperateStep[] => {
+      if (operation === 'migrate') return [{ verb: operation, vmid, options: { target } }];
+      return operation === 'shutdown' ? [{ verb: operation, vmid }] : [];
     });
     const changeRequest = runOf(service, toDo, { atOnce: 2 });
     let maxConcurrent = 0;
@@ -66,11 +66,11 @@ describe('draining a node with 40 guests', () => {
     // HA moves the remaining guests once the node is in maintenance.
     await service.admin(`/nodes/${node}/maintenance`, { enabled: true });
     await until(() => runningHere().length === 0);
-    const different = steps.filter(({ verb, vmid, target }) => {
+    const different = steps.filter(({ verb: operation, vmid, target }) => {
       const now = cluster.store.guestNodes.get(vmid);
       const { status } = cluster.guests.get(vmid) ?? {};
-      if (verb === 'shutdown') return status !== 'stopped';
-      return status !== 'running' || (verb === 'migrate' ? now !== target : now === node);
+      if (operation === 'shutdown') return status !== 'stopped';
+      return status !== 'running' || (operation === 'migrate' ? now !== target : now === node);
     });
     assert.deepEqual(different, []);
   });

@@ -141,8 +141,8 @@ describe('HA operations on simulated clusters', () => {
     const { guestNodes } = world('prod').store;
     const from = guestNodes.get(1021);
     const to = from === 'px-05' ? 'px-04' : 'px-05';
-    const move = (verb: string, target: string | undefined) =>
-      operate('prod', { verb, vmid: 1021, options: { target } });
+    const move = (operation: string, target: string | undefined) =>
+      operate('prod', { verb: operation, vmid: 1021, options: { target } });
     assert.deepEqual(await move('migrate_with_ha', to), [
       'succeeded',
       null,
@@ -228,8 +228,8 @@ describe('HA operations on simulated clusters', () => {
   });
 
   it('creates, changes and deletes rules, and rejects invalid ones', async () => {
-    const rule = (verb: string, name: string, options: object = {}) =>
-      operate('prod', { verb, name, options }).then(([status, reason, message]) => [
+    const rule = (operation: string, name: string, options: object = {}) =>
+      operate('prod', { verb: operation, name, options }).then(([status, reason, message]) => [
         status,
         reason ?? message,
       ]);
@@ -277,8 +277,8 @@ describe('HA operations on simulated clusters', () => {
   });
 
   it('creates, changes and deletes groups', async () => {
-    const group = (verb: string, name: string, options: object = {}) =>
-      operate('lab', { verb, name, options }).then(([status, reason, message]) => [
+    const group = (operation: string, name: string, options: object = {}) =>
+      operate('lab', { verb: operation, name, options }).then(([status, reason, message]) => [
         status,
         reason ?? message,
       ]);

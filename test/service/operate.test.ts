@@ -9,7 +9,7 @@ import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
 import type { DrainPlan } from '../../src/contract/operate/drain.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import type { OptionChoices } from '../../src/contract/operate/optionChoices.ts';
-import type { DispatchedVerb } from '../../src/contract/operate/publishedVerbs.ts';
+import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
@@ -47,8 +47,8 @@ describe('guest and node operations on a simulated cluster', () => {
     );
   };
   /** Runs one operation on one guest. */
-  const operate = async (verb: string, vmid: number, rest: object = {}): Promise<RunItem> => {
-    const [item] = (await runOf([{ verb, vmid, ...rest }])).results;
+  const operate = async (operation: string, vmid: number, rest: object = {}): Promise<RunItem> => {
+    const [item] = (await runOf([{ verb: operation, vmid, ...rest }])).results;
     assert.ok(item);
     return item;
   };
@@ -270,9 +270,9 @@ describe('guest and node operations on a simulated cluster', () => {
     assert.ok(steps.length > 2);
     const run = await runOf(
       steps
-        .filter(({ verb }) => verb !== 'maintenance')
-        .map(({ verb, vmid, target }) => ({
-          verb,
+        .filter(({ verb: operation }) => operation !== 'maintenance')
+        .map(({ verb: operation, vmid, target }) => ({
+          verb: operation,
           vmid,
           ...(target === null ? {} : { options: { target } }),
         })),
@@ -282,9 +282,9 @@ describe('guest and node operations on a simulated cluster', () => {
       run.results.filter(({ status }) => status !== 'succeeded').map(({ vmid, message }) => [vmid, message]),
       [],
     );
-    for (const { vmid, verb, target } of steps) {
-      assert.equal(world(vmid).status, verb === 'shutdown' ? 'stopped' : 'running', String(vmid));
-      if (verb === 'migrate') assert.equal(cluster().store.guestNodes.get(vmid), target);
+    for (const { vmid, verb: operation, target } of steps) {
+      assert.equal(world(vmid).status, operation === 'shutdown' ? 'stopped' : 'running', String(vmid));
+      if (operation === 'migrate') assert.equal(cluster().store.guestNodes.get(vmid), target);
     }
   });
 
@@ -337,13 +337,13 @@ describe('guest and node operations on a simulated cluster', () => {
   it('serves the proxbox-api operation routes, once per Idempotency-Key', async () => {
     const { vmid, type } = plainGuest();
     const url = `/proxmox/${type}/${vmid}`;
-    const send = (verb: string, body: object = {}, key: string = randomUUID()) =>
-      fetch(`${service.urls[0]}${url}/${verb}?endpoint_id=1`, {
+    const send = (operation: string, body: object = {}, key: string = randomUUID()) =>
+      fetch(`${service.urls[0]}${url}/${operation}?endpoint_id=1`, {
         method: 'POST',
         headers: { 'x-proxbox-api-key': people.mira, 'idempotency-key': key },
         body: JSON.stringify(body),
       });
-    const running = (await (await send('start')).json()) as DispatchedVerb;
+    const running = (await (await send('start')).json()) as DispatchedOperation;
     assert.deepEqual([running.result, running.proxmox_task_upid], ['already_running', null]);
     const node = cluster().store.guestNodes.get(vmid);
     const target = [...cluster().nodes.keys()].find((name) => name !== node);
@@ -352,7 +352,7 @@ describe('guest and node operations on a simulated cluster', () => {
       send('migrate', { target, online: true }, 'click'),
     ]);
     assert.deepEqual([first.status, second.status], [202, 202]);
-    const [one, two] = (await Promise.all([first.json(), second.json()])) as DispatchedVerb[];
+    const [one, two] = (await Promise.all([first.json(), second.json()])) as DispatchedOperation[];
     assert.equal(one?.task_upid, two?.task_upid);
     const stream = await fetch(`${service.urls[0]}${one?.sse_url}`, {
       headers: { 'x-proxbox-api-key': people.mira },
@@ -363,7 +363,7 @@ describe('guest and node operations on a simulated cluster', () => {
     for (const _click of [1, 2]) {
       const answer = await send('snapshot', {}, 'second click');
       assert.equal(answer.status, 200);
-      taken.push(((await answer.json()) as DispatchedVerb).proxmox_task_upid);
+      taken.push(((await answer.json()) as DispatchedOperation).proxmox_task_upid);
       // The default snapshot name changes every second.
       await eventually(
         async () => {

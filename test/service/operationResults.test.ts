@@ -75,15 +75,15 @@ describe('the result of an operation', () => {
     return reason;
   };
 
-  for (const [verb, path, first, second] of [
+  for (const [operation, path, first, second] of [
     ['clone', 'clone', { name: 'first' }, { name: 'second' }],
     ['reset', 'status/reset', {}, {}],
   ] as const)
-    it(`is not success for a second ${verb} that never reached Proxmox`, async () => {
+    it(`is not success for a second ${operation} that never reached Proxmox`, async () => {
       const { vmid } = guest();
-      assert.equal((await only({ verb, vmid, options: first })).status, 'succeeded');
+      assert.equal((await only({ verb: operation, vmid, options: first })).status, 'succeeded');
       await admin('/fault', { kind: 'refuse', path: `/nodes/px-01/qemu/${vmid}/${path}` });
-      const run = await begin([{ verb, vmid, options: second }]);
+      const run = await begin([{ verb: operation, vmid, options: second }]);
       const [item] = await run.results();
       assert.deepEqual([item?.status, item?.proxmox_upid], ['outcome_unknown', null]);
     });
@@ -221,12 +221,12 @@ describe('the result of an operation', () => {
       await admin('/tokens', { action: 'set', id, secret, permissions: [{ path: '/', privileges }] });
       try {
         for (const step of [
-          { verb: 'shutdown', vmid },
-          { verb: 'backup', vmid, options: { storage: 'pbs' } },
+          { operation: 'shutdown', vmid },
+          { operation: 'backup', vmid, options: { storage: 'pbs' } },
           { verb: 'add_to_ha', vmid },
-          { verb: 'reboot_node', node: 'px-02' },
+          { operation: 'reboot_node', node: 'px-02' },
         ])
-          assert.equal(await rejectionOf(step), 'token_lacks_privilege', step.verb);
+          assert.equal(await rejectionOf(step), 'token_lacks_privilege', step.operation);
       } finally {
         await admin('/tokens', { action: 'set', id, secret });
       }

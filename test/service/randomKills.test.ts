@@ -210,13 +210,13 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
-    const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scenario => {
+    const twoSteps = (operation: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scenario => {
       vmid += 1;
       const guest = putGuest(world, { vmid, type, node: 'pve1', storage: 'local-zfs', status: 'stopped' });
-      const names = verb === 'backup' ? ['nas', 'local'] : [`first-${vmid}`, `second-${vmid}`];
+      const names = operation === 'backup' ? ['nas', 'local'] : [`first-${vmid}`, `second-${vmid}`];
       const exists = (name: string): boolean => {
-        if (verb === 'snapshot') return guest.snapshots.has(name);
-        if (verb === 'clone')
+        if (operation === 'snapshot') return guest.snapshots.has(name);
+        if (operation === 'clone')
           return [...world.guests.values()].some((copy) => copy.name === name && copy.lock === null);
         return world.volumes
           .ofGuest(guest.vmid)
@@ -225,11 +225,11 @@ describe('an aggregator that is killed at random moments and restarted', () => {
           );
       };
       const steps = names.map(
-        (name): OperateStep => ({ verb, vmid, options: verb === 'backup' ? { storage: name } : { name } }),
+        (name): OperateStep => ({ verb: operation, vmid, options: operation === 'backup' ? { storage: name } : { name } }),
       );
       const parts = names.map((name): Part => ({ vmid, truth: () => (exists(name) ? 'wanted' : 'before') }));
       return {
-        name: `${verb} twice on one ${type} guest`,
+        name: `${operation} twice on one ${type} guest`,
         changeRequest: runOf({ simulator, request: send }, steps),
         parts,
         maxTasks: 2,

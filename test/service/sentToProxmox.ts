@@ -69,10 +69,10 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
   };
   const put: PutGuest = (spec) => void putGuest(cluster, { node: from, ...spec });
   /** Returns the operation cases for one guest type. */
-  const verbs = (type: 'qemu' | 'lxc'): Readonly<Record<string, Sent>> => {
+  const operations = (type: 'qemu' | 'lxc'): Readonly<Record<string, Sent>> => {
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     const started = new Map<number, number | null>();
-    const verb = (
+    const operation = (
       name: OperateStep['verb'],
       spec: Partial<GuestSpec>,
       options: (vmid: number) => Record<string, unknown>,
@@ -102,7 +102,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     const isNew = ({ startedAtMs }: GuestWorld, vmid: number): boolean =>
       startedAtMs !== null && startedAtMs !== started.get(vmid);
     const isThere = (_guest: GuestWorld, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
-    const clone = verb(
+    const clone = operation(
       'clone',
       off,
       (vmid) => ({ name: `copy-${vmid}` }),
@@ -111,25 +111,25 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     const word = type === 'qemu' ? 'VM' : 'container';
     const diskKey = type === 'qemu' ? 'scsi0' : 'rootfs';
     return {
-      [`starting a ${word}`]: verb('start', off, none, runs),
-      [`shutting a ${word} down`]: verb('shutdown', {}, none, isOff),
-      [`stopping a ${word}`]: verb('stop', {}, none, isOff),
-      [`restarting a ${word}`]: verb('reboot', {}, none, isNew),
-      [`moving a running ${word}`]: verb('migrate', {}, () => ({ target: to }), isThere),
-      [`moving a stopped ${word}`]: verb('migrate', off, () => ({ target: to }), isThere),
-      [`taking a snapshot of a ${word}`]: verb(
+      [`starting a ${word}`]: operation('start', off, none, runs),
+      [`shutting a ${word} down`]: operation('shutdown', {}, none, isOff),
+      [`stopping a ${word}`]: operation('stop', {}, none, isOff),
+      [`restarting a ${word}`]: operation('reboot', {}, none, isNew),
+      [`moving a running ${word}`]: operation('migrate', {}, () => ({ target: to }), isThere),
+      [`moving a stopped ${word}`]: operation('migrate', off, () => ({ target: to }), isThere),
+      [`taking a snapshot of a ${word}`]: operation(
         'snapshot',
         { storage: 'local-zfs' },
         () => ({ name: 'now' }),
         (guest) => guest.snapshots.has('now'),
       ),
-      [`deleting a snapshot of a ${word}`]: verb(
+      [`deleting a snapshot of a ${word}`]: operation(
         'delete_snapshot',
         { storage: 'local-zfs', snapshots },
         () => ({ name: 'then' }),
         (guest) => !guest.snapshots.has('then'),
       ),
-      [`backing a ${word} up`]: verb(
+      [`backing a ${word} up`]: operation(
         'backup',
         {},
         () => ({ storage: 'nas' }),
@@ -138,7 +138,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
             .ofGuest(vmid)
             .some(({ content, sizeBytes }) => content === 'backup' && sizeBytes > 0),
       ),
-      [`moving a disk of a ${word}`]: verb(
+      [`moving a disk of a ${word}`]: operation(
         'move_disk',
         { ...off, storage: 'local-zfs' },
         () => ({ disk: diskKey, storage: 'nas' }),
@@ -277,7 +277,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     storage: 'local-zfs',
     snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
   };
-  const machine = verbs('qemu');
+  const machine = operations('qemu');
   const plain = (name: OperateStep['verb'], status: string, isSo: (guest: GuestWorld) => boolean): Sent => ({
     by: 'task',
     prepare: (vmid) => put({ vmid, status }),
@@ -352,7 +352,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     'rolling a VM back': guarded('qemu', rollback, withSnapshot, isBack),
     'rolling a container back': guarded('lxc', rollback, withSnapshot, isBack),
     ...machine,
-    ...verbs('lxc'),
+    ...operations('lxc'),
     ...sentForHa(service, put),
     'resetting a VM': {
       ...plain('reset', 'running', () => false),

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendRemoval } from '../../src/aggregator/changes/operations/sendRemoval.ts';
-import { sendVerb } from '../../src/aggregator/changes/operations/sendVerb.ts';
+import { sendOperationCall } from '../../src/aggregator/changes/operations/sendVerb.ts';
 import { requestActions } from '../../src/contract/intent/deletionRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
-import { verbNames } from '../../src/contract/operate/verbs.ts';
+import { operationNames } from '../../src/contract/operate/verbs.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
@@ -147,8 +147,8 @@ class WriteTour {
   async #nodes(): Promise<void> {
     const node = 'pve3';
     Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeAddress: '02:00:00:00:00:03' });
-    for (const verb of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
-      await this.#operate('lab', [{ verb, node }]);
+    for (const operation of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
+      await this.#operate('lab', [{ verb: operation, node }]);
   }
 
   #put(spec: Partial<Parameters<typeof putGuest>[1]>): number {
@@ -156,7 +156,7 @@ class WriteTour {
   }
 
   #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
-    return this.#complete(runOf(this.#service, steps, { cluster }), steps.map(({ verb }) => verb).join());
+    return this.#complete(runOf(this.#service, steps, { cluster }), steps.map(({ verb: operation }) => operation).join());
   }
 
   async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
@@ -170,7 +170,7 @@ class WriteTour {
       diffs = [],
       action = 'destroy',
     } = changeRequest.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
-    for (const { verb } of steps) this.performed.add(verb);
+    for (const { verb: operation } of steps) this.performed.add(operation);
     for (const { op } of diffs) this.performed.add(op);
     if (changeRequest.route.endsWith('/execute')) this.performed.add(action);
   }
@@ -189,7 +189,7 @@ describe('the write calls that Proxmox receives', () => {
   after(() => service.stop());
 
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
-    assert.deepEqual([...tour.performed].sort(), [...verbNames, ...intentOps, ...requestActions].sort());
+    assert.deepEqual([...tour.performed].sort(), [...operationNames, ...intentOps, ...requestActions].sort());
   });
 
   it('are exactly the audited routes', () => {
@@ -236,7 +236,7 @@ describe('the audit of write calls', () => {
       const path = template.replace(/\{(\w+)\}/g, (_all, name: string) => values[name] ?? 'name');
       await Promise.allSettled(
         [
-          () => sendVerb(cluster, { path, params: {} }),
+          () => sendOperationCall(cluster, { path, params: {} }),
           () => sendRemoval(cluster, path),
           () => sendChange(cluster.api, { method: 'POST', path, params: {} }),
           () => sendChange(cluster.api, { method: 'PUT', path, params: {} }),

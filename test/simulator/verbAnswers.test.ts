@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { VerbPlayer, verbLab, verbRecordings } from './support/verbLab.ts';
-import { verbScenes } from './support/verbScenes.ts';
+import { RecordingPlayer, operationLab, operationRecordings } from './support/verbLab.ts';
+import { operationSequences } from './support/verbScenes.ts';
 
 describe('verbs as a real cluster plays them', () => {
-  for (const [title, { guests, steps }] of Object.entries(verbScenes)) {
+  for (const [title, { guests, steps }] of Object.entries(operationSequences)) {
     it(title, async () => {
-      const player = await VerbPlayer.start(verbLab(guests));
+      const player = await RecordingPlayer.start(operationLab(guests));
       const differences: string[] = [];
       try {
         for (const step of steps) {
@@ -21,12 +21,12 @@ describe('verbs as a real cluster plays them', () => {
 
   it('every recording has its place in a scene', () => {
     const played = new Set(
-      Object.values(verbScenes).flatMap(({ steps }) =>
+      Object.values(operationSequences).flatMap(({ steps }) =>
         steps.map((step) => (typeof step === 'string' ? step.replace(/^!|…$/g, '') : '')),
       ),
     );
     assert.deepEqual(
-      [...verbRecordings.keys()].filter((name) => !played.has(name)),
+      [...operationRecordings.keys()].filter((name) => !played.has(name)),
       [],
     );
   });

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import type { GuestVerbDeclaration } from '../../src/contract/operate/guest/guestVerb.ts';
-import { guestVerbNames, guestVerbs } from '../../src/contract/operate/guest/guestVerbs.ts';
+import type { GuestOperationDeclaration } from '../../src/contract/operate/guest/guestVerb.ts';
+import { guestOperationNames, guestOperations } from '../../src/contract/operate/guest/guestVerbs.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { matchWrite } from '../../src/simulator/writes/writeTable.ts';
 
 const kinds = ['qemu', 'lxc'] as const;
 
 describe('the calls of verbs on guests', () => {
-  for (const verb of guestVerbNames)
+  for (const verb of guestOperationNames)
     it(`are played by the simulated clusters: ${verb}`, () => {
-      const declared: GuestVerbDeclaration = guestVerbs[verb];
+      const declared: GuestOperationDeclaration = guestOperations[verb];
       const { path, method = 'POST', isRemoval, parameters = [] } = declared.call;
       const routes = kinds
         .filter((kind) => kind === 'qemu' || declared.notForContainers === undefined)

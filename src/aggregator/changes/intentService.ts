@@ -123,7 +123,7 @@ export class IntentService {
         ...tasks,
         store,
         clusterOf,
-        endOfVerb: (item, cluster, how) => this.operate.endOf(item, cluster, how),
+        recoverOperation: (item, cluster, how) => this.operate.endOf(item, cluster, how),
         continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
         runs: this.runs,
       },

@@ -5,7 +5,7 @@ import type { GuestKind } from '../../contract/intent/guestPayload.ts';
 import type { Outcome } from '../../contract/intent/outcome.ts';
 import type { ItemStatus, overallResults, runStates } from '../../contract/intent/run.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
-import type { VerbName } from '../../contract/operate/verbs.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
 
 /*
  * The tables of the aggregator's store, identical on SQLite and PostgreSQL. Columns that end in `_ms` hold epoch
@@ -155,7 +155,7 @@ export interface IntentRunItemsTable {
   item_index: number;
   netbox_id: number | null;
   vmid: number | null;
-  op: IntentOp | VerbName;
+  op: IntentOp | OperationName;
   kind: GuestKind | null;
   name: string | null;
   node: string | null;

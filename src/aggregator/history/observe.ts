@@ -141,16 +141,16 @@ function isOff(state: string): boolean {
  * change of every rule after an upgrade.
  */
 export function observeRule(rule: HaRule): Observation {
-  const verb =
+  const constraint =
     rule.kind === 'resourceAffinity'
       ? rule.affinity === 'negative'
         ? 'keeps apart'
         : 'keeps together'
       : rule.affinity === 'negative'
         ? 'avoids'
-        : limitVerb(rule.strict);
+        : affinityConstraint(rule.strict);
   const parts = [
-    `${verb} ${[...rule.resources].sort().join(', ')}`,
+    `${constraint} ${[...rule.resources].sort().join(', ')}`,
     rule.nodes.length === 0 ? null : `nodes ${nodeList(rule.nodes)}`,
     rule.disabled === null ? 'disabled: not told' : rule.disabled ? 'disabled' : null,
     Object.keys(rule.errors).length > 0 ? 'infeasible' : null,
@@ -168,7 +168,7 @@ export function observeGroup(group: HaGroup): Observation {
   return { ...plain, subject: `group:${group.name}`, kind: 'rule', state: definition(parts) };
 }
 
-function limitVerb(isStrict: boolean | null): string {
+function affinityConstraint(isStrict: boolean | null): string {
   if (isStrict === null) return 'prefers or allows only';
   return isStrict ? 'allows only' : 'prefers';
 }

@@ -1,6 +1,6 @@
 import type { HiddenPart, MissingRight } from '../../contract/model/missingRight.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
-import { verbNames } from '../../contract/operate/verbs.ts';
+import { operationNames } from '../../contract/operate/verbs.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
 
 /** Determines which Proxmox privileges a cluster's credential lacks. */
@@ -36,7 +36,7 @@ export function missingRights(permissions: PvePermissions): MissingRight[] {
 
 /** Returns the privileges for operations that the credential does not have on any relevant path. */
 export function missingPrivileges(permissions: PvePermissions): string[] {
-  const required = verbNames.flatMap((verb) => requiredPrivileges(verb, { vmid: null, node: null }));
+  const required = operationNames.flatMap((verb) => requiredPrivileges(verb, { vmid: null, node: null }));
   const missing = required.flatMap(({ privileges, path }) => {
     const granted = path === '/' ? [permissions.get('/')] : [...permissions.values()];
     return privileges.filter((privilege) => !granted.some((onPath) => onPath?.has(privilege) === true));

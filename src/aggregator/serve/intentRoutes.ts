@@ -24,7 +24,7 @@ import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
-import { registerPublishedVerbs } from './publishedVerbs.ts';
+import { registerCompatOperationRoutes } from './publishedVerbs.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
@@ -148,7 +148,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     })(body, request),
   );
 
-  registerPublishedVerbs(registrar, {
+  registerCompatOperationRoutes(registrar, {
     intent,
     actorOf,
     translateErrors,

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
-import { type GuestVerb, guestVerbs } from '../../contract/operate/guest/guestVerbs.ts';
-import { type DispatchedVerb, publishedVerbRoutes } from '../../contract/operate/publishedVerbs.ts';
+import { type GuestOperation, guestOperations } from '../../contract/operate/guest/guestVerbs.ts';
+import { type DispatchedOperation, compatOperationRoutes } from '../../contract/operate/publishedVerbs.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../changes/intentRefusal.ts';
@@ -18,7 +18,7 @@ import { watchRun } from './stream/watchRun.ts';
 
 /** The guest operation routes of proxbox-api, which the NetBox plugin calls. */
 
-export interface PublishedVerbsOptions {
+export interface CompatOperationsOptions {
   readonly intent: IntentService;
   readonly actorOf: (request: FastifyRequest) => IntentActor;
   /** Resolves the cluster of a request from the IDs that its sender uses. */
@@ -37,7 +37,7 @@ export interface PublishedVerbsOptions {
 const dispatchMs = 25_000;
 
 /** The proxbox-api result for a guest that is already in the requested state, by operation. */
-const alreadyWords: Readonly<Partial<Record<GuestVerb, string>>> = {
+const alreadyWords: Readonly<Partial<Record<GuestOperation, string>>> = {
   start: 'already_running',
   resume: 'already_running',
   shutdown: 'already_stopped',
@@ -61,21 +61,21 @@ const migrationReasons: ReadonlySet<string | null> = new Set([
 ]);
 
 /** Registers the operation routes for VMs and containers. Each request starts a run with one step. */
-export function registerPublishedVerbs(registrar: RouteRegistrar, options: PublishedVerbsOptions): void {
-  for (const kind of ['qemu', 'lxc'] as const) registerVerbsOf(kind, registrar, options);
+export function registerCompatOperationRoutes(registrar: RouteRegistrar, options: CompatOperationsOptions): void {
+  for (const kind of ['qemu', 'lxc'] as const) registerRoutesFor(kind, registrar, options);
 }
 
-function registerVerbsOf(
+function registerRoutesFor(
   kind: 'qemu' | 'lxc',
   registrar: RouteRegistrar,
-  options: PublishedVerbsOptions,
+  options: CompatOperationsOptions,
 ): void {
-  const routes = publishedVerbRoutes[kind];
+  const routes = compatOperationRoutes[kind];
   const { intent, actorOf, chooseCluster, translateErrors } = options;
   const { runs } = intent.store;
 
   registrar.route(routes.verb, async (input, request, reply) =>
-    translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedVerb> => {
+    translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedOperation> => {
       const { verb, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
@@ -159,7 +159,7 @@ function registerVerbsOf(
 }
 
 /** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
-function optionsOf(verb: GuestVerb, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function optionsOf(verb: GuestOperation, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { snapname, vmstate, ...rest } = body;
   const given: Record<string, unknown> = {
     ...(snapname === undefined ? {} : { name: snapname }),
@@ -168,7 +168,7 @@ function optionsOf(verb: GuestVerb, body: Readonly<Record<string, unknown>>): Re
   };
   if (verb === 'snapshot')
     given.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
-  const { takes } = guestVerbs[verb];
+  const { takes } = guestOperations[verb];
   return Object.fromEntries(Object.entries(given).filter(([name]) => Object.hasOwn(takes, name)));
 }
 

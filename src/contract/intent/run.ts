@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { verbNames } from '../operate/verbs.ts';
+import { operationNames } from '../operate/verbs.ts';
 import { plainLine } from '../plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 import { outcomeSchema } from './outcome.ts';
@@ -52,7 +52,7 @@ export const runItemSchema = z.object({
   netbox_id: lenientNumber,
   /** 0 when the diff has no VMID, as in proxbox-api. */
   vmid: lenientNumber,
-  op: openEnum([...intentOps, ...verbNames]),
+  op: openEnum([...intentOps, ...operationNames]),
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
   node: lenientText,

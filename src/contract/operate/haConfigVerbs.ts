@@ -59,20 +59,20 @@ export type HaGroupOptions = z.output<typeof group>;
 export type HaRuleOptions = z.output<typeof rule>;
 
 /** Operations on HA groups. The step's `name` identifies the group. */
-export const haGroupVerbs = {
+export const haGroupOperations = {
   create_ha_group: group,
   change_ha_group: group,
   delete_ha_group: z.strictObject(seen),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
 /** Operations on HA rules. The step's `name` identifies the rule. */
-export const haRuleVerbs = {
+export const haRuleOperations = {
   create_ha_rule: rule,
   change_ha_rule: rule,
   delete_ha_rule: z.strictObject(seen),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
-export type HaGroupVerb = keyof typeof haGroupVerbs;
-export type HaGroupVerbOptions<Verb extends HaGroupVerb> = z.output<(typeof haGroupVerbs)[Verb]>;
-export type HaRuleVerb = keyof typeof haRuleVerbs;
-export type HaRuleVerbOptions<Verb extends HaRuleVerb> = z.output<(typeof haRuleVerbs)[Verb]>;
+export type HaGroupOperation = keyof typeof haGroupOperations;
+export type HaGroupOperationOptions<Name extends HaGroupOperation> = z.output<(typeof haGroupOperations)[Name]>;
+export type HaRuleOperation = keyof typeof haRuleOperations;
+export type HaRuleOperationOptions<Verb extends HaRuleOperation> = z.output<(typeof haRuleOperations)[Verb]>;

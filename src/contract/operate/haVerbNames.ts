@@ -1,7 +1,7 @@
 // The names are separate from the option schemas so that tree rows can use them without loading zod.
 
 /** Names of the operations on an HA resource. */
-export const haResourceVerbNames = [
+export const haResourceOperationNames = [
   'add_to_ha',
   'remove_from_ha',
   'set_ha_state',
@@ -10,4 +10,4 @@ export const haResourceVerbNames = [
   'relocate_with_ha',
 ] as const;
 
-export type HaResourceVerb = (typeof haResourceVerbNames)[number];
+export type HaResourceOperation = (typeof haResourceOperationNames)[number];

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { plainLine } from '../plainLine.ts';
 import { targetNode } from './guest/migrate.ts';
-import type { HaResourceVerb } from './haVerbNames.ts';
+import type { HaResourceOperation } from './haVerbNames.ts';
 import { textSchema } from './optionsSchema.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
 
@@ -40,7 +40,7 @@ const settings = {
 };
 
 /** Operations on the HA resource of a guest, each with its option schema. */
-export const haResourceVerbs = {
+export const haResourceOperations = {
   /** Adds a guest to HA. Without `state`, the guest keeps its current power state. */
   add_to_ha: z.strictObject({ ...settings, state: z.enum(haWishes).optional() }),
   /** Removes a guest from HA and from its rules. The guest keeps running. */
@@ -54,10 +54,10 @@ export const haResourceVerbs = {
   migrate_with_ha: z.strictObject({ target: nodeName }),
   /** Stops a guest through HA and starts it on another node. */
   relocate_with_ha: z.strictObject({ target: nodeName }),
-} as const satisfies Readonly<Record<HaResourceVerb, z.ZodType>>;
+} as const satisfies Readonly<Record<HaResourceOperation, z.ZodType>>;
 
 /** Operations on the HA stack as a whole. */
-export const haStackVerbs = {
+export const haStackOperations = {
   arm_ha: nothing,
   /**
    * Disables fencing and recovery. `freeze`: guests keep their state; `ignore`: guests can be started and stopped
@@ -66,7 +66,7 @@ export const haStackVerbs = {
   disarm_ha: z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
-export type HaStackVerb = keyof typeof haStackVerbs;
-export type HaStackVerbOptions<Verb extends HaStackVerb> = z.output<(typeof haStackVerbs)[Verb]>;
+export type HaStackOperation = keyof typeof haStackOperations;
+export type HaStackOperationOptions<Name extends HaStackOperation> = z.output<(typeof haStackOperations)[Name]>;
 
-export type HaResourceVerbOptions<Verb extends HaResourceVerb> = z.output<(typeof haResourceVerbs)[Verb]>;
+export type HaResourceOperationOptions<Verb extends HaResourceOperation> = z.output<(typeof haResourceOperations)[Verb]>;

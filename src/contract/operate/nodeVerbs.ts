@@ -3,7 +3,7 @@ import * as z from 'zod';
 const nothing = z.strictObject({});
 
 /** Power operations on a node, each with its option schema. */
-export const nodeVerbs = {
+export const nodeOperations = {
   /** Shuts down the node's guests and reboots the node. */
   reboot_node: nothing,
   shut_down_node: nothing,
@@ -11,5 +11,5 @@ export const nodeVerbs = {
   wake_node: nothing,
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
-export type NodeVerb = keyof typeof nodeVerbs;
-export type NodeVerbOptions<Verb extends NodeVerb> = z.output<(typeof nodeVerbs)[Verb]>;
+export type NodeOperation = keyof typeof nodeOperations;
+export type NodeOperationOptions<Name extends NodeOperation> = z.output<(typeof nodeOperations)[Name]>;

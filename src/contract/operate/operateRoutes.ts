@@ -4,9 +4,9 @@ import { lenientText, openEnum } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
 import { drainPlanSchema } from './drain.ts';
-import { declarationOf, guestVerbNames } from './guest/guestVerbs.ts';
+import { declarationOf, guestOperationNames } from './guest/guestVerbs.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
-import { verbNames } from './verbs.ts';
+import { operationNames } from './verbs.ts';
 
 /** Route definitions for running and checking operations. */
 
@@ -14,7 +14,7 @@ import { verbNames } from './verbs.ts';
 export const maxSteps = 1_000;
 
 /** Describes the options of all guest operations for the OpenAPI document. */
-const taken = guestVerbNames
+const taken = guestOperationNames
   .flatMap((verb) =>
     Object.entries(declarationOf(verb).takes).map(
       ([option, { means, isOptional }]) =>
@@ -25,7 +25,7 @@ const taken = guestVerbNames
 
 /** One operation on a guest, a node or HA. */
 export const operateStepSchema = z.strictObject({
-  verb: z.enum(verbNames),
+  verb: z.enum(operationNames),
   /** Target guest. */
   vmid: z.number().int().min(1).max(999_999_999).optional(),
   /** Target node of a node operation. */
@@ -106,7 +106,7 @@ export const operateRoutes = {
     path: '/operate/clusters/{cluster}/guests/{vmid}/choices/{verb}/{option}',
     keyless: false,
     summary: 'Lists the possible values of an operation option for a guest, and what blocks each value',
-    params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestVerbNames), option: segment }),
+    params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestOperationNames), option: segment }),
     /** The options chosen so far. */
     query: z.record(z.string(), z.string()),
     reply: optionChoicesSchema,

@@ -3,8 +3,8 @@ import {
   type TextOption,
   type TextsOption,
   textFault,
-  type VerbOption,
-  type VerbTakes,
+  type OptionDeclaration,
+  type OptionDeclarations,
 } from './verbOption.ts';
 
 /** Builds zod schemas from the option declarations of an operation. */
@@ -17,7 +17,7 @@ export function textSchema(option: Pick<TextOption | TextsOption, 'fault'>): z.Z
   });
 }
 
-function valueSchema(option: VerbOption): z.ZodType {
+function valueSchema(option: OptionDeclaration): z.ZodType {
   switch (option.type) {
     case 'text':
       return textSchema(option);
@@ -31,7 +31,7 @@ function valueSchema(option: VerbOption): z.ZodType {
 }
 
 /** Returns a strict schema for an operation's options. */
-export function optionsSchema(takes: VerbTakes): z.ZodObject {
+export function optionsSchema(takes: OptionDeclarations): z.ZodObject {
   return z.strictObject(
     Object.fromEntries(
       Object.entries(takes).map(([name, option]) => {

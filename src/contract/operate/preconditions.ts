@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import { declarationOf, isGuestVerb } from './guest/guestVerbs.ts';
+import { declarationOf, isGuestOperation } from './guest/guestVerbs.ts';
 import { preconditionMessages } from './preconditionMessages.ts';
-import type { VerbName } from './verbs.ts';
+import type { OperationName } from './verbs.ts';
 
 /** Determines whether the state of a cluster or guest blocks an operation. */
 
@@ -54,7 +54,7 @@ const haMove: Requirements = {
 };
 const nodePower: Requirements = { quorum: 'never', despiteLock: 'any' };
 
-const requirementsByVerb: Readonly<Partial<Record<VerbName, Requirements>>> = {
+const requirementsByOperation: Readonly<Partial<Record<OperationName, Requirements>>> = {
   add_to_ha: { ...haConfiguration, needsHa: 'always' },
   // Whether the error state blocks it depends on the requested state.
   set_ha_state: { ...haConfiguration, needsHa: 'always' },
@@ -66,9 +66,9 @@ const requirementsByVerb: Readonly<Partial<Record<VerbName, Requirements>>> = {
   wake_node: nodePower,
 };
 
-function requirementsOf(verb: VerbName): Requirements {
-  if (!isGuestVerb(verb)) return requirementsByVerb[verb] ?? haConfiguration;
-  const { needsQuorum = 'always', isHandedToHa, despiteLock } = declarationOf(verb);
+function requirementsOf(operation: OperationName): Requirements {
+  if (!isGuestOperation(operation)) return requirementsByOperation[operation] ?? haConfiguration;
+  const { needsQuorum = 'always', isHandedToHa, despiteLock } = declarationOf(operation);
   const throughHa =
     isHandedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
   return { quorum: needsQuorum, needsNode: true, despiteLock, ...throughHa };
@@ -79,10 +79,10 @@ function requirementsOf(verb: VerbName): Requirements {
  * to the latest snapshot for its menus and pages.
  */
 export function operationBlocker(
-  verb: VerbName,
+  operation: OperationName,
   { isQuorate, disarmed, guest }: OperationConditions,
 ): OperationBlocker | null {
-  const { quorum, needsNode, needsHa, isBlockedByHaError, despiteLock } = requirementsOf(verb);
+  const { quorum, needsNode, needsHa, isBlockedByHaError, despiteLock } = requirementsOf(operation);
   const isHaInControl = guest?.isHaManaged === true && disarmed?.mode !== 'ignore';
   if (needsNode === true && guest?.offlineNode != null)
     return { code: 'node_offline', node: guest.offlineNode };

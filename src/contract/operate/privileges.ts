@@ -1,5 +1,5 @@
-import { declarationOf, isGuestVerb } from './guest/guestVerbs.ts';
-import type { VerbName } from './verbs.ts';
+import { declarationOf, isGuestOperation } from './guest/guestVerbs.ts';
+import type { OperationName } from './verbs.ts';
 
 /** The token needs one of these Proxmox privileges on this path. */
 export interface RequiredPrivilege {
@@ -7,24 +7,24 @@ export interface RequiredPrivilege {
   readonly path: string;
 }
 
-const nodeVerbs: ReadonlySet<VerbName> = new Set(['reboot_node', 'shut_down_node', 'wake_node']);
+const nodeOperations: ReadonlySet<OperationName> = new Set(['reboot_node', 'shut_down_node', 'wake_node']);
 
 /**
  * Returns the Proxmox privileges that an operation needs. Without a VMID or node, the path is the parent of all
  * guests or nodes. The privileges that a clone needs for the guest's disks and bridges are not included.
  */
 export function requiredPrivileges(
-  verb: VerbName,
+  operation: OperationName,
   { vmid, node }: { readonly vmid: number | null; readonly node: string | null },
   options?: unknown,
 ): RequiredPrivilege[] {
-  if (nodeVerbs.has(verb))
+  if (nodeOperations.has(operation))
     return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
-  if (!isGuestVerb(verb)) return [{ privileges: ['Sys.Console'], path: '/' }];
+  if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
   const storage =
     typeof options === 'object' && options !== null && 'storage' in options ? options.storage : null;
   return [
-    { privileges: declarationOf(verb).privileges, path: vmid === null ? '/vms' : `/vms/${vmid}` },
+    { privileges: declarationOf(operation).privileges, path: vmid === null ? '/vms' : `/vms/${vmid}` },
     ...(typeof storage === 'string'
       ? [{ privileges: ['Datastore.AllocateSpace'], path: `/storage/${storage}` }]
       : []),

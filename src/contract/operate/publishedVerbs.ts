@@ -2,14 +2,14 @@ import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
 import { noQuery, route, vmid } from '../routes.ts';
 import { guestPermission } from './guest/guestVerb.ts';
-import { guestVerbNames } from './guest/guestVerbs.ts';
+import { guestOperationNames } from './guest/guestVerbs.ts';
 
 /** Route definitions for the proxbox-api-compatible guest operations. */
 
 const permissions = [guestPermission] as const;
 
 /** Reply to an operation in proxbox-api's format. `task_upid`, `sse_url` and `target` are set only for a migration. */
-export const dispatchedVerbSchema = z.object({
+export const dispatchedOperationSchema = z.object({
   verb: z.string(),
   vmid: z.number(),
   vm_type: z.string(),
@@ -24,7 +24,7 @@ export const dispatchedVerbSchema = z.object({
   sse_url: lenientText,
   target: lenientText,
 });
-export type DispatchedVerb = z.infer<typeof dispatchedVerbSchema>;
+export type DispatchedOperation = z.infer<typeof dispatchedOperationSchema>;
 
 const routesOf = (kind: 'qemu' | 'lxc') => ({
   verb: route({
@@ -33,7 +33,7 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     keyless: false,
     summary:
       'Runs an operation on a guest and returns once Proxmox has accepted it. Requests with the same Idempotency-Key are deduplicated for 60s',
-    params: z.strictObject({ vmid, verb: z.enum(guestVerbNames) }),
+    params: z.strictObject({ vmid, verb: z.enum(guestOperationNames) }),
     query: z.strictObject({
       endpoint_id: z.coerce.number().int().min(1).optional(),
       cluster: z.string().min(1).max(63).optional(),
@@ -42,7 +42,7 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     body: z.record(z.string(), z.unknown()).optional(),
     oneOf: permissions,
     statuses: [200, 202],
-    reply: dispatchedVerbSchema,
+    reply: dispatchedOperationSchema,
   }),
   migrationStream: route({
     method: 'GET',
@@ -69,4 +69,4 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
 });
 
 /** proxbox-api's operation routes, for one guest at a time. The extension uses `POST /operate` instead. */
-export const publishedVerbRoutes = { qemu: routesOf('qemu'), lxc: routesOf('lxc') } as const;
+export const compatOperationRoutes = { qemu: routesOf('qemu'), lxc: routesOf('lxc') } as const;

@@ -38,10 +38,10 @@ export interface FlagOption extends Taken {
   readonly type: 'flag';
 }
 
-export type VerbOption = TextOption | TextsOption | WordOption | FlagOption;
+export type OptionDeclaration = TextOption | TextsOption | WordOption | FlagOption;
 
 /** The options of an operation, by name. */
-export type VerbTakes = Readonly<Record<string, VerbOption>>;
+export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
 
 type ValueOf<Option> = Option extends { readonly type: 'flag' }
   ? boolean

@@ -1,42 +1,42 @@
 import type * as z from 'zod';
-import { type GuestVerb, guestVerbNames, guestVerbs, isGuestVerb } from './guest/guestVerbs.ts';
-import { haGroupVerbs, haRuleVerbs } from './haConfigVerbs.ts';
-import { haResourceVerbs, haStackVerbs } from './haVerbs.ts';
-import { nodeVerbs } from './nodeVerbs.ts';
+import { type GuestOperation, guestOperationNames, guestOperations, isGuestOperation } from './guest/guestVerbs.ts';
+import { haGroupOperations, haRuleOperations } from './haConfigVerbs.ts';
+import { haResourceOperations, haStackOperations } from './haVerbs.ts';
+import { nodeOperations } from './nodeVerbs.ts';
 import { optionsSchema } from './optionsSchema.ts';
 
 /** The names and option schemas of all operations. */
 
 /** Operations on nodes and HA, each with its option schema. */
-const otherVerbs = {
-  ...nodeVerbs,
-  ...haResourceVerbs,
-  ...haStackVerbs,
-  ...haGroupVerbs,
-  ...haRuleVerbs,
+const nodeAndHaOperations = {
+  ...nodeOperations,
+  ...haResourceOperations,
+  ...haStackOperations,
+  ...haGroupOperations,
+  ...haRuleOperations,
 } as const;
 
 /** Built once, because a run can have a thousand steps. */
 const guestOptions: ReadonlyMap<string, z.ZodType> = new Map(
-  guestVerbNames.map((verb) => [verb, optionsSchema(guestVerbs[verb].takes)]),
+  guestOperationNames.map((operation) => [operation, optionsSchema(guestOperations[operation].takes)]),
 );
 
 /** The name of any operation that a step can perform. */
-export type VerbName = GuestVerb | keyof typeof otherVerbs;
+export type OperationName = GuestOperation | keyof typeof nodeAndHaOperations;
 
-export const verbNames: readonly VerbName[] = [
-  ...guestVerbNames,
-  ...(Object.keys(otherVerbs) as (keyof typeof otherVerbs)[]),
+export const operationNames: readonly OperationName[] = [
+  ...guestOperationNames,
+  ...(Object.keys(nodeAndHaOperations) as (keyof typeof nodeAndHaOperations)[]),
 ];
 
-const known: ReadonlySet<string> = new Set(verbNames);
+const known: ReadonlySet<string> = new Set(operationNames);
 
 /** Returns whether a run item is an operation rather than a change from an intent document. */
-export function isVerb(op: string): op is VerbName {
+export function isOperationName(op: string): op is OperationName {
   return known.has(op);
 }
 
 /** Returns the schema of an operation's options. */
-export function verbOptionsSchema(verb: VerbName): z.ZodType {
-  return isGuestVerb(verb) ? (guestOptions.get(verb) ?? optionsSchema({})) : otherVerbs[verb];
+export function operationOptionsSchema(operation: OperationName): z.ZodType {
+  return isGuestOperation(operation) ? (guestOptions.get(operation) ?? optionsSchema({})) : nodeAndHaOperations[operation];
 }

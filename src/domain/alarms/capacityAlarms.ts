@@ -6,7 +6,7 @@ import { standstillOf } from '../states/guestStates.ts';
 import { exhaustedRatio, isNodeLost } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
-import { drainButton, verbButton } from '../text/verbButton.ts';
+import { drainButton, operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
@@ -36,7 +36,7 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
         guests,
         actions: [
           ...(isFull && guests.length > 0
-            ? [{ ...verbButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
+            ? [{ ...operationButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
             : []),
           { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
         ],
@@ -129,7 +129,7 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
         meaning: isMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
         nextStep: messages.migrateGuests(),
         // Given a node, the command opens a picker with that node's guests.
-        actions: [{ ...verbButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)],
+        actions: [{ ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)],
       }),
     ];
   });

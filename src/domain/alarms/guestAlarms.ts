@@ -5,7 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { whyItShouldRun } from '../states/guestStates.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
-import { recoverButton, verbButton } from '../text/verbButton.ts';
+import { recoverButton, operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
@@ -162,18 +162,18 @@ function remedy(input: AlarmContext, trouble: GuestTrouble, affected: readonly A
   const { kind } = trouble;
   if (kind === 'resourceStuck') return loosening(input, ids);
   if (kind === 'resourceError') return [recoverButton(ids)];
-  if (kind === 'guestOff' && trouble !== off) return [verbButton('start', ids)];
+  if (kind === 'guestOff' && trouble !== off) return [operationButton('start', ids)];
   // A reset would leave the VM paused.
-  if (trouble === tripped) return [verbButton('stop', ids)];
-  return kind === 'guestHalted' || kind === 'guestPaused' ? [verbButton('resume', ids)] : [];
+  if (trouble === tripped) return [operationButton('stop', ids)];
+  return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];
 }
 
 /** Returns a button to edit the rule or group assignment that leaves the guests without an eligible node. */
 function loosening({ source, entry }: AlarmContext, guestIds: readonly string[]): ActionButton[] {
   const resources = guestIds.flatMap((id) => source.resource(source.resourceIdOf(id) ?? '') ?? []);
   const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesNaming(sid)]);
-  if (rule !== undefined) return [verbButton('change_ha_rule', [rule])];
-  return resources.some(({ group }) => group !== null) ? [verbButton('change_ha_resource', guestIds)] : [];
+  if (rule !== undefined) return [operationButton('change_ha_rule', [rule])];
+  return resources.some(({ group }) => group !== null) ? [operationButton('change_ha_resource', guestIds)] : [];
 }
 
 function storageErrorText(input: AlarmContext, affected: readonly Affected[]): string {

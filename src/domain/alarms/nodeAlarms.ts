@@ -6,7 +6,7 @@ import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.
 import { stateMessages } from '../states/stateMessages.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { verbButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -65,7 +65,7 @@ function lostNode(input: AlarmContext, id: string, node: ClusterNode, loss: Node
     haIsDone: node.haState !== 'fence' && !lost.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
-      verbButton('wake_node', [id]),
+      operationButton('wake_node', [id]),
     ],
   });
 }

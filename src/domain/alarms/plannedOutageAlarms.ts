@@ -4,7 +4,7 @@ import { timedText } from '../../contract/timedText.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
 import { plannedOffline, type ShutdownMode } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
-import { verbButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
@@ -93,6 +93,6 @@ function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: 
     nextStep: nextStep ?? '',
     guests: lost.down,
     namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.outcomes !== null,
-    actions: [verbButton('wake_node', [id])],
+    actions: [operationButton('wake_node', [id])],
   };
 }

@@ -7,7 +7,7 @@ import { restartsElsewhere } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { verbButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
@@ -182,7 +182,7 @@ function describeRejectedNodes({ views }: Quorum): { readonly caveat: string; re
 /** Waking nodes that are powered off restores their votes. It has no effect on a node that is running. */
 function wakeButton(ids: readonly string[]): ActionButton {
   return {
-    ...verbButton('wake_node', ids),
+    ...operationButton('wake_node', ids),
     label: ids.length === 1 ? alarmMessages.wakeNode() : alarmMessages.wakeNodes({ count: ids.length }),
   };
 }

@@ -4,7 +4,7 @@ import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
 import { isRejected } from '../../ha/prediction/clusterPicture.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { verbButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
@@ -39,7 +39,7 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
         guests,
         actions: [
           { label: alarmMessages.revealRule(), action: { kind: 'reveal', id } },
-          verbButton('change_ha_rule', [id]),
+          operationButton('change_ha_rule', [id]),
         ],
       }),
     ];
@@ -105,13 +105,13 @@ function mending(
   if (misplaced.has(code) && guest !== undefined)
     return [
       {
-        ...verbButton('migrate_with_ha', [guest.id]),
+        ...operationButton('migrate_with_ha', [guest.id]),
         label: alarmMessages.migrateNamedGuest({ guest: guest.label }),
       },
     ];
-  if (code === 'unknown-group' && guest !== undefined) return [verbButton('change_ha_resource', [guest.id])];
-  if (rule !== null) return [verbButton('change_ha_rule', [rule])];
-  return group === null ? [] : [verbButton('change_ha_group', [group])];
+  if (code === 'unknown-group' && guest !== undefined) return [operationButton('change_ha_resource', [guest.id])];
+  if (rule !== null) return [operationButton('change_ha_rule', [rule])];
+  return group === null ? [] : [operationButton('change_ha_group', [group])];
 }
 
 /** Findings that can be fixed by migrating one of their guests. */

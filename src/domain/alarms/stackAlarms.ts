@@ -9,7 +9,7 @@ import { isNodeLost } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { drainButton, verbButton } from '../text/verbButton.ts';
+import { drainButton, operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
@@ -30,7 +30,7 @@ export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
         ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
         cost: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
-        actions: isDisarmed(entry) ? [verbButton('arm_ha', [entry.id])] : [],
+        actions: isDisarmed(entry) ? [operationButton('arm_ha', [entry.id])] : [],
       }),
     );
   const { node } = entry.record.master;

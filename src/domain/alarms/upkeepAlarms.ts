@@ -5,7 +5,7 @@ import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { nameText } from '../text/labels.ts';
-import { verbButton } from '../text/verbButton.ts';
+import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
@@ -53,7 +53,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         ...((vmid === null && backup.guests === null) || guest === undefined
           ? []
           : [
-              verbButton(
+              operationButton(
                 'backup',
                 guests.slice(0, 100).map(({ id }) => id),
               ),

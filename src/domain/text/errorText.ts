@@ -39,13 +39,13 @@ export interface ErrorText {
   readonly buttons: readonly ActionButton[];
 }
 
-type Verb = Extract<PageAction, { readonly kind: 'connection' }>['verb'];
+type ConnectionAction = Extract<PageAction, { readonly kind: 'connection' }>['verb'];
 
 interface Words {
   readonly what: string;
   readonly why: string | null;
   readonly next: string;
-  readonly verbs: readonly (readonly [label: string, verb: Verb])[];
+  readonly actions: readonly (readonly [label: string, verb: ConnectionAction])[];
   /** Whether `who` includes the endpoint. */
   readonly atEndpoint?: boolean;
 }
@@ -62,7 +62,7 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   const buttons: ActionButton[] =
     connectionId === undefined
       ? []
-      : words.verbs.map(([label, verb]) => ({
+      : words.actions.map(([label, verb]) => ({
           label,
           action: {
             kind: 'connection',
@@ -82,7 +82,7 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
 }
 
 /** Certificate actions apply to the endpoint that presented the certificate. */
-function isAboutAddress(verb: Verb): boolean {
+function isAboutAddress(verb: ConnectionAction): boolean {
   return verb === 'disableVerify' || verb === 'reviewCertificate';
 }
 
@@ -96,15 +96,15 @@ function wordsOf(error: FleetError, context: ErrorContext): Words {
   const isCluster = context.clusterName !== undefined;
   const words = textByCode[error.code](error, context, isCluster);
   if (!isCluster || context.hasServer !== true) return words;
-  return { ...words, next: nextAtServer[error.code] ?? words.next, verbs: [testVerb] };
+  return { ...words, next: nextAtServer[error.code] ?? words.next, actions: [testAction] };
 }
 
 type Wording = (error: FleetError, context: ErrorContext, isCluster: boolean) => Words;
 
-const testVerb = [messages.testConnectionButton(), 'test'] as const;
-const editVerb = [messages.editButton(), 'edit'] as const;
-const keyVerb = [messages.updateKeyButton(), 'updateKey'] as const;
-const certificateVerb = [messages.reviewCertificateButton(), 'reviewCertificate'] as const;
+const testAction = [messages.testConnectionButton(), 'test'] as const;
+const editAction = [messages.editButton(), 'edit'] as const;
+const updateKeyAction = [messages.updateKeyButton(), 'updateKey'] as const;
+const reviewCertificateAction = [messages.reviewCertificateButton(), 'reviewCertificate'] as const;
 
 /** Next steps for a cluster that is configured on an aggregator, where the extension's buttons have no effect. */
 const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
@@ -123,19 +123,19 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
     what: messages.timeout({ server: serverName(error) }),
     why: null,
     next: lastData(context) ?? messages.timeoutNextStep(),
-    verbs: [testVerb],
+    actions: [testAction],
   }),
   connectionRefused: (error) => ({
     what: messages.connectionRefused({ server: serverName(error) }),
     why: null,
     next: messages.connectionRefusedNextStep(),
-    verbs: [testVerb, editVerb],
+    actions: [testAction, editAction],
   }),
   connectionReset: (error, context) => ({
     what: messages.connectionReset({ server: serverName(error) }),
     why: null,
     next: lastData(context) ?? messages.connectionResetNextStep(),
-    verbs: [testVerb],
+    actions: [testAction],
   }),
   hostNotFound: ({ endpoint }) => ({
     what:
@@ -144,26 +144,26 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
         : messages.hostNotFound({ endpoint: plainText(endpoint, 80) }),
     why: null,
     next: messages.hostNotFoundNextStep(),
-    verbs: [editVerb, testVerb],
+    actions: [editAction, testAction],
   }),
   unreachable: (error) => ({
     what: messages.unreachable({ server: serverName(error) }),
     why: quoted(error),
     next: messages.unreachableNextStep(),
-    verbs: [testVerb],
+    actions: [testAction],
   }),
   tlsUntrusted: (error) => ({
     what: messages.certificateUntrusted(),
     why: join(describeCertificate(error.certificate), quoted(error), messages.nothingSent()),
     next: messages.certificateUntrustedNextStep(),
-    verbs: [certificateVerb, [messages.disableVerifyButton(), 'disableVerify']],
+    actions: [reviewCertificateAction, [messages.disableVerifyButton(), 'disableVerify']],
     atEndpoint: true,
   }),
   tlsFingerprintMismatch: (error) => ({
     what: messages.certificateChanged(),
     why: join(describeFingerprints(error), messages.keyNotSent()),
     next: messages.certificateChangedNextStep(),
-    verbs: [certificateVerb],
+    actions: [reviewCertificateAction],
     atEndpoint: true,
   }),
   tlsToPlainPort: (error, _context, isCluster) =>
@@ -172,13 +172,13 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
           what: messages.nodePortNotHttps({ port: portName(error) }),
           why: messages.nothingSent(),
           next: messages.correctNodeAddress(),
-          verbs: [editVerb],
+          actions: [editAction],
         }
       : {
           what: messages.portNotHttps({ port: portName(error) }),
           why: messages.noDataLoaded(),
           next: messages.portNotHttpsNextStep(),
-          verbs: [[messages.disableHttpsButton(), 'disableHttps'], editVerb],
+          actions: [[messages.disableHttpsButton(), 'disableHttps'], editAction],
         },
   plainToTlsPort: (error, _context, isCluster) => ({
     what: (isCluster ? messages.nodePortRequiresHttps : messages.portRequiresHttps)({
@@ -186,20 +186,20 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
     }),
     why: messages.noDataLoaded(),
     next: isCluster ? messages.correctNodeAddress() : messages.portRequiresHttpsNextStep(),
-    verbs: isCluster ? [editVerb] : [[messages.enableHttpsButton(), 'enableHttps'], editVerb],
+    actions: isCluster ? [editAction] : [[messages.enableHttpsButton(), 'enableHttps'], editAction],
   }),
   tlsTooOld: (error) => ({
     what: messages.tlsTooOld(),
     why: join(quoted(error), messages.nothingSent()),
     next: messages.tlsTooOldNextStep(),
-    verbs: [testVerb],
+    actions: [testAction],
     atEndpoint: true,
   }),
   tlsHandshake: (error) => ({
     what: messages.tlsHandshake(),
     why: join(quoted(error), messages.nothingSent()),
     next: messages.tlsHandshakeNextStep(),
-    verbs: [testVerb, editVerb],
+    actions: [testAction, editAction],
     atEndpoint: true,
   }),
   unauthorized: (error, _context, isCluster) =>
@@ -208,13 +208,13 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
           what: messages.tokenRejected(),
           why: quoted(error),
           next: messages.tokenRejectedNextStep(),
-          verbs: [keyVerb],
+          actions: [updateKeyAction],
         }
       : {
           what: messages.keyRejected(),
           why: error.httpStatus === 429 ? messages.keyRejectedRepeatedly() : messages.pollingStopped(),
           next: messages.keyRejectedNextStep(),
-          verbs: [keyVerb],
+          actions: [updateKeyAction],
         },
   forbidden: (error, _context, isCluster) =>
     isCluster
@@ -222,37 +222,37 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
           what: messages.tokenForbidden(),
           why: quoted(error) ?? messages.missingPrivilege(),
           next: messages.tokenForbiddenNextStep(),
-          verbs: [testVerb],
+          actions: [testAction],
         }
       : {
           what: messages.keyForbidden(),
           why: quoted(error),
           next: messages.keyForbiddenNextStep(),
-          verbs: [keyVerb],
+          actions: [updateKeyAction],
         },
   rateLimited: (error, context) => ({
     what: messages.rateLimited(),
     why: describeRetry(messages.pollingResumes, error, context),
     next: [...describeDataAge(context), messages.rateLimitedNextStep()].join(' '),
-    verbs: [],
+    actions: [],
   }),
   lockedOut: (error, context) => ({
     what: messages.lockedOut(),
     why: describeRetry(messages.lockoutEnds, error, context),
     next: messages.lockedOutNextStep(),
-    verbs: [keyVerb],
+    actions: [updateKeyAction],
   }),
   notOffered: (_error, context) => ({
     what: describeMissingRoute(context),
     why: messages.haRequiresVersion({ version: haRoutesFloor }),
     next: messages.updateServer({ version: haRoutesFloor }),
-    verbs: [testVerb],
+    actions: [testAction],
   }),
   nodeUnreachable: (error) => ({
     what: messages.nodeUnreachable(),
     why: quoted(error) ?? messages.otherDataCurrent(),
     next: messages.nodeUnreachableNextStep(),
-    verbs: [],
+    actions: [],
   }),
   httpError: (error) => ({
     what:
@@ -261,56 +261,56 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
         : messages.httpErrorWithStatus({ status: error.httpStatus }),
     why: quoted(error),
     next: messages.httpErrorNextStep(),
-    verbs: [],
+    actions: [],
   }),
   redirected: (error) => ({
     what: messages.redirected(),
     why: join(quoted(error), messages.keyNotForwarded()),
     next: messages.correctAddress(),
-    verbs: [editVerb],
+    actions: [editAction],
   }),
   htmlInsteadOfJson: (error) => ({
     what: messages.htmlResponse(),
     why: join(quoted(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
     next: messages.correctAddress(),
-    verbs: [editVerb],
+    actions: [editAction],
   }),
   invalidJson: (error) => ({
     what: messages.invalidJson(),
     why: quoted(error) ?? messages.invalidJsonCause(),
     next: messages.checkAggregatorAddress(),
-    verbs: [editVerb],
+    actions: [editAction],
   }),
   unexpectedShape: (error) => ({
     what: messages.unexpectedResponse(),
     why: quoted(error) ?? messages.unexpectedResponseCause(),
     next: messages.unexpectedResponseNextStep(),
-    verbs: [testVerb],
+    actions: [testAction],
   }),
   bodyTooLarge: (error) => ({
     what: messages.responseTooLarge(),
     why: quoted(error),
     next: messages.checkAggregatorAddress(),
-    verbs: [editVerb],
+    actions: [editAction],
   }),
   secretUnavailable: (error) => ({
     what: messages.keyUnavailable(),
     why: join(quoted(error), messages.nothingSent()),
     next: messages.keyUnavailableNextStep(),
-    verbs: [keyVerb],
+    actions: [updateKeyAction],
   }),
-  cancelled: () => ({ what: messages.canceled(), why: null, next: messages.canceledNextStep(), verbs: [] }),
+  cancelled: () => ({ what: messages.canceled(), why: null, next: messages.canceledNextStep(), actions: [] }),
   internal: (error) => ({
     what: messages.internal(),
     why: quoted(error),
     next: messages.internalNextStep(),
-    verbs: [],
+    actions: [],
   }),
   unknown: (error) => ({
     what: messages.unknown(),
     why: quoted(error),
     next: messages.unknownNextStep(),
-    verbs: [],
+    actions: [],
   }),
 };
 

@@ -1,12 +1,12 @@
-import type { HaGroupVerb, HaRuleVerb } from '../../contract/operate/haConfigVerbs.ts';
-import type { HaResourceVerb } from '../../contract/operate/haVerbNames.ts';
-import type { HaStackVerb } from '../../contract/operate/haVerbs.ts';
+import type { HaGroupOperation, HaRuleOperation } from '../../contract/operate/haConfigVerbs.ts';
+import type { HaResourceOperation } from '../../contract/operate/haVerbNames.ts';
+import type { HaStackOperation } from '../../contract/operate/haVerbs.ts';
 import { operationLabelMessages as messages } from './operationLabelMessages.ts';
-import type { VerbWords } from './verbWord.ts';
+import type { OperationLabels } from './verbWord.ts';
 
 /** How each HA operation is presented. */
-export const haVerbWords: Readonly<
-  Record<HaResourceVerb | HaStackVerb | HaGroupVerb | HaRuleVerb, VerbWords>
+export const haOperationLabels: Readonly<
+  Record<HaResourceOperation | HaStackOperation | HaGroupOperation | HaRuleOperation, OperationLabels>
 > = {
   add_to_ha: {
     title: messages.addToHa(),

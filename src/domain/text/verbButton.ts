@@ -1,14 +1,14 @@
-import type { VerbName } from '../../contract/operate/verbs.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
-import { verbWords } from './verbWords.ts';
+import { operationLabels } from './verbWords.ts';
 
 /**
  * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
  * confirmation.
  */
-export function verbButton(verb: VerbName, ids: readonly string[], off: string | null = null): ActionButton {
-  const { title, stops } = verbWords[verb];
+export function operationButton(verb: OperationName, ids: readonly string[], off: string | null = null): ActionButton {
+  const { title, stops } = operationLabels[verb];
   return {
     label: stops === null ? title : `${title}…`,
     action: { kind: 'operate', verb, ids: [...ids] },

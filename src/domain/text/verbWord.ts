@@ -1,5 +1,5 @@
 /** How an operation is presented to the user. */
-export interface VerbWords {
+export interface OperationLabels {
   /** The title of its command and button: "Shut Down". */
   readonly title: string;
   /** The start of its progress notification, which is followed by the target: "Shutting down". */

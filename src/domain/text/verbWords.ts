@@ -1,12 +1,12 @@
-import { guestVerbs } from '../../contract/operate/guest/guestVerbs.ts';
-import type { VerbName } from '../../contract/operate/verbs.ts';
-import { haVerbWords } from './haVerbWords.ts';
+import { guestOperations } from '../../contract/operate/guest/guestVerbs.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
+import { haOperationLabels } from './haVerbWords.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
-import type { VerbWords } from './verbWord.ts';
+import type { OperationLabels } from './verbWord.ts';
 
 /** How each operation is presented. */
-export const verbWords: Readonly<Record<VerbName, VerbWords>> = {
-  ...guestVerbs,
+export const operationLabels: Readonly<Record<OperationName, OperationLabels>> = {
+  ...guestOperations,
   reboot_node: {
     title: operationLabelMessages.rebootNode(),
     doing: operationLabelMessages.rebootNodeProgress(),
@@ -28,5 +28,5 @@ export const verbWords: Readonly<Record<VerbName, VerbWords>> = {
     command: 'proxbox.node.wake',
     stops: null,
   },
-  ...haVerbWords,
+  ...haOperationLabels,
 };

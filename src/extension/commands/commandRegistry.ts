@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactText } from '../../base/redact.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { showError } from '../messages.ts';
 
@@ -84,7 +84,7 @@ export const commandIds = [
   'proxbox.guest.compareSnapshots',
   'proxbox.guest.change',
   'proxbox.guest.unlock',
-  ...Object.values(verbWords).map(({ command }) => command),
+  ...Object.values(operationLabels).map(({ command }) => command),
   'proxbox.ha.recover',
   'proxbox.off.noQuorum',
   'proxbox.off.nodeLost',

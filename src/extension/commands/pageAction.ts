@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { taskAt } from '../../domain/model/taskAddress.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
 import { showModal, showError } from '../messages.ts';
@@ -28,7 +28,7 @@ export async function runPageAction(
       await openTaskLog(action);
       return;
     case 'operate':
-      await run(verbWords[action.verb].command, action.ids[0], action.ids);
+      await run(operationLabels[action.verb].command, action.ids[0], action.ids);
       return;
     case 'recover':
       await run('proxbox.ha.recover', action.ids[0], action.ids);
@@ -37,7 +37,7 @@ export async function runPageAction(
       await vscode.env.clipboard.writeText(action.text);
       return;
     case 'connection':
-      await runConnectionVerb(services, action);
+      await runConnectionAction(services, action);
       return;
     default:
       await run(commands[action.kind], ...('id' in action ? [action.id] : []));
@@ -65,7 +65,7 @@ async function openTaskLog({ id, upid }: Extract<PageAction, { kind: 'taskLog' }
   if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
 }
 
-async function runConnectionVerb(
+async function runConnectionAction(
   services: Services,
   { connectionId, verb, endpoint }: Extract<PageAction, { kind: 'connection' }>,
 ): Promise<void> {

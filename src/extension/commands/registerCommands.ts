@@ -1,6 +1,6 @@
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { everyCluster } from '../../domain/fleet/clusterNames.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../ui/tree/treeFilter.ts';
 import type { WriteFeature } from '../deletion/writeFeature.ts';
@@ -226,9 +226,9 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const { compareSnapshots, snapshotOf } = await import('./row/compareSnapshots.ts');
     if (id !== undefined) await compareSnapshots(services, write, id, snapshotOf(argument));
   });
-  for (const [verb, { command }] of Object.entries(verbWords))
+  for (const [operation, { command }] of Object.entries(operationLabels))
     on(command, async (argument, all) =>
-      (await import('./operate/operateVerb.ts')).operateVerb(await write.load(), verb, argument, all),
+      (await import('./operate/operateVerb.ts')).runOperationCommand(await write.load(), operation, argument, all),
     );
   on('proxbox.ha.recover', async (argument, all) => {
     const ids = await chooseGuests(

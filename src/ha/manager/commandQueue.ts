@@ -7,9 +7,9 @@ export function processQueue(round: Round): void {
 
 function processCommand(round: Round, text: string): void {
   const { env, record } = round;
-  const [verb, first, second] = text.split(/\s+/);
+  const [command, first, second] = text.split(/\s+/);
   const view = round.view(first);
-  switch (verb) {
+  switch (command) {
     case 'migrate':
     case 'relocate': {
       const service = round.recordOf(first);
@@ -21,7 +21,7 @@ function processCommand(round: Round, text: string): void {
         env.err();
         return;
       }
-      if (service.node !== second) queueMove(round, verb, first, second);
+      if (service.node !== second) queueMove(round, command, first, second);
       return;
     }
     case 'stop': {

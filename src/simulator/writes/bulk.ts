@@ -9,7 +9,7 @@ import { pause } from './pauseGuest.ts';
 import { power } from './power.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute, word } from './writeContext.ts';
 
-type Verb = 'start' | 'shutdown' | 'suspend' | 'migrate';
+type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
 /** The default shutdown timeout, in seconds. */
 const defaultTimeoutS = 180;
@@ -30,13 +30,13 @@ const nodeRoutes = (
     ['stopall', 'shutdown', { ...shutdownRules, vms: text() }],
     ['suspendall', 'suspend', { vms: text() }],
     ['migrateall', 'migrate', { ...migrateRules, vms: text() }],
-  ] satisfies [string, Verb, Rules][]
+  ] satisfies [string, BulkAction, Rules][]
 ).map(
-  ([type, verb, rules]): WriteRoute => ({
+  ([type, action, rules]): WriteRoute => ({
     method: 'POST',
     template: `/nodes/{node}/${type}`,
     rules,
-    handle: (context) => runAll(context, type, verb, false),
+    handle: (context) => runAll(context, type, action, false),
   }),
 );
 
@@ -47,28 +47,28 @@ const clusterRoutes = (
     ['shutdown', { ...shutdownRules, vms: text() }],
     ['suspend', { statestorage: text(), 'to-disk': flag, vms: text() }],
     ['migrate', { ...migrateRules, online: flag, vms: text() }],
-  ] satisfies [Verb, Rules][]
+  ] satisfies [BulkAction, Rules][]
 ).map(
-  ([verb, rules]): WriteRoute => ({
+  ([action, rules]): WriteRoute => ({
     method: 'POST',
-    template: `/cluster/bulk-action/guest/${verb}`,
+    template: `/cluster/bulk-action/guest/${action}`,
     rules: { ...rules, 'max-workers': integer(1, 64) },
-    handle: (context) => runAll(context, `bulk-${verb}`, verb, true),
+    handle: (context) => runAll(context, `bulk-${action}`, action, true),
   }),
 );
 
 export const bulkRoutes: readonly WriteRoute[] = [...nodeRoutes, ...clusterRoutes];
 
-function runAll(context: WriteContext, type: string, verb: Verb, isCluster: boolean): string {
+function runAll(context: WriteContext, type: string, action: BulkAction, isCluster: boolean): string {
   const { params, parameters, view, live, user } = context;
   if (isCluster && !view.cluster.release.haRules)
-    throw new PveError(501, `Method 'POST /cluster/bulk-action/guest/${verb}' not implemented`);
+    throw new PveError(501, `Method 'POST /cluster/bulk-action/guest/${action}' not implemented`);
   const vmids = (params.vms ?? '').split(/[\0,;\s]+/).filter((vmid) => vmid !== '');
-  const privilege = verb === 'migrate' ? 'VM.Migrate' : 'VM.PowerMgmt';
+  const privilege = action === 'migrate' ? 'VM.Migrate' : 'VM.PowerMgmt';
   const paths = vmids.length === 0 ? ['/'] : vmids.map((vmid) => `/vms/${vmid}`);
   for (const path of paths) requirePrivileges(context, { path, privileges: [privilege] });
   const node = parameters.node ?? view.node.name;
-  if (verb === 'migrate' && !isCluster) {
+  if (action === 'migrate' && !isCluster) {
     if (params.target === node) throw parameterError({ target: 'target is local node.' });
     if (params.maxworkers === undefined)
       throw new PveError(
@@ -91,9 +91,9 @@ function runAll(context: WriteContext, type: string, verb: Verb, isCluster: bool
         {
           share: 0,
           run(task) {
-            if (isCluster) task.log.push(`${headings[verb]}${params.target ?? ''}: ${vmids.join(', ')}`);
+            if (isCluster) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
             for (const guest of wantedGuests(context, vmids, isCluster ? null : node)) {
-              const upid = beginOne(context, guest, verb, isCluster, task);
+              const upid = beginOne(context, guest, action, isCluster, task);
               if (upid !== null) begun.push(upid);
             }
           },
@@ -111,7 +111,7 @@ function runAll(context: WriteContext, type: string, verb: Verb, isCluster: bool
   ).upid;
 }
 
-const headings: Readonly<Record<Verb, string>> = {
+const headings: Readonly<Record<BulkAction, string>> = {
   start: 'Starting guests',
   shutdown: 'Shutting down guests',
   suspend: 'Suspending guests',
@@ -130,7 +130,7 @@ function wantedGuests({ view }: WriteContext, vmids: readonly string[], node: st
 function beginOne(
   context: WriteContext,
   guest: GuestWorld,
-  verb: Verb,
+  action: BulkAction,
   isCluster: boolean,
   task: Task,
 ): string | null {
@@ -144,7 +144,7 @@ function beginOne(
     params: given,
   });
   try {
-    switch (verb) {
+    switch (action) {
       case 'start':
         if (runs) {
           if (isCluster) warn(task, `Skipping ${name}, already running.`);

@@ -103,9 +103,9 @@ function deleteKey(
 }
 
 /** Protection covers a container's mount points too. */
-function requireUnprotectedDrive(guest: GuestWorld, key: string, verb: 'remove' | 'update'): void {
+function requireUnprotectedDrive(guest: GuestWorld, key: string, action: 'remove' | 'update'): void {
   if (guest.type === 'lxc' && guest.protected && (isDiskKey('lxc', key) || /^unused\d+$/.test(key)))
-    throw new PveError(500, `can't ${verb} CT ${guest.vmid} drive '${key}' - protection mode enabled\n`);
+    throw new PveError(500, `can't ${action} CT ${guest.vmid} drive '${key}' - protection mode enabled\n`);
 }
 
 /** Discards a pending change. A volume that was created for it is kept as unused. */

@@ -189,7 +189,7 @@ type Stages = Parameters<WriteContext['live']['workers']['start']>[0]['stages'];
 function work(
   context: WriteContext,
   guest: GuestWorld,
-  verb: string,
+  action: string,
   stages: Stages,
   undo?: () => void,
 ): string {
@@ -197,7 +197,7 @@ function work(
   return live.workers.start(
     {
       node: view.nodeOf(guest),
-      type: `${guest.type === 'qemu' ? 'qm' : 'vz'}${verb}`,
+      type: `${guest.type === 'qemu' ? 'qm' : 'vz'}${action}`,
       id: String(guest.vmid),
       user,
       holds: [guest.vmid],

@@ -63,11 +63,11 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
   const state = runState(run);
   const cluster = plainText(snapshot.nameCluster(run.cluster ?? ''), 60);
   const count = run.results.length;
-  const verb = operateTitle(run);
+  const operation = operateTitle(run);
   const label =
-    verb === null
+    operation === null
       ? activityMessages.applyRun({ count, cluster })
-      : activityMessages.operationRun({ operation: verb, cluster });
+      : activityMessages.operationRun({ operation, cluster });
   const startMs = run.created_at === null ? null : run.created_at * 1000;
   const time =
     startMs === null

@@ -8,7 +8,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
-import { verbButton } from '../../domain/text/verbButton.ts';
+import { operationButton } from '../../domain/text/verbButton.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
 import { asShown, guestLabel } from '../changes/guestLabel.ts';
@@ -290,7 +290,7 @@ function decisions(request: DeletionRequest): (ActionButton | null)[] {
 function shutDownButton({ request, runningGuest }: DeletionFacts): ActionButton | null {
   const isOpen = request?.state === 'pending' || request?.state === 'approved';
   return isOpen && request.action === 'destroy' && runningGuest != null
-    ? verbButton('shutdown', [runningGuest])
+    ? operationButton('shutdown', [runningGuest])
     : null;
 }
 

@@ -256,7 +256,7 @@ export function timeLeft(request: DeletionRequest, nowMs: number): string | null
 }
 
 function contextOf(request: DeletionRequest): string {
-  const verbs = ['approve', 'reject', 'execute'] as const;
-  const allowed = verbs.filter((verb) => allowanceOf(request, verb)?.allowed === true);
+  const actions = ['approve', 'reject', 'execute'] as const;
+  const allowed = actions.filter((action) => allowanceOf(request, action)?.allowed === true);
   return ['deletion', request.state, ...allowed].join('+');
 }

@@ -121,14 +121,14 @@ export function needsMyDecision(request: DeletionRequest): boolean {
  */
 export function allowanceOf(
   request: DeletionRequest,
-  verb: 'approve' | 'reject' | 'execute',
+  action: 'approve' | 'reject' | 'execute',
 ): Allowance | undefined {
   const isRepeated =
-    (verb === 'approve' && request.state === 'approved') ||
-    (verb === 'reject' && request.state === 'rejected');
-  if (!isRepeated) return request.may?.[verb];
+    (action === 'approve' && request.state === 'approved') ||
+    (action === 'reject' && request.state === 'rejected');
+  if (!isRepeated) return request.may?.[action];
   const message =
-    verb === 'approve'
+    action === 'approve'
       ? requestStateMessages.alreadyApproved({ approver: nameOf(request.authorizer) })
       : requestStateMessages.alreadyRejected();
   return { allowed: false, code: request.state, message };

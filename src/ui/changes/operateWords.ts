@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
-import { isVerb } from '../../contract/operate/verbs.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { isOperationName } from '../../contract/operate/verbs.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planWords.ts';
 import { runStateMessages } from './runStateMessages.ts';
@@ -26,12 +26,12 @@ const changeNames = {
 /** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | null {
   const [firstItem] = results;
-  if (firstItem === undefined || !isVerb(firstItem.op)) return null;
+  if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
   const count = subjects(results);
   const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
   const [first = '', second, third] = new Set(
-    results.flatMap(({ op }) => (isVerb(op) ? [nodeOperationNames[op]?.() ?? opWord(op)] : [])),
+    results.flatMap(({ op }) => (isOperationName(op) ? [nodeOperationNames[op]?.() ?? opWord(op)] : [])),
   );
   if (third !== undefined) return runStateMessages.multipleOperations({ subject });
   return `${second === undefined ? first : runStateMessages.twoOperations({ first, second })} ${subject}`;
@@ -39,7 +39,7 @@ export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | 
 
 /** Returns the name of an item's operation: "Update", "Shut Down". */
 export function opWord(op: RunItem['op']): string {
-  return isVerb(op) ? verbWords[op].title : changeNames[op]();
+  return isOperationName(op) ? operationLabels[op].title : changeNames[op]();
 }
 
 type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
@@ -84,7 +84,7 @@ export function operatedSentence({ results }: Pick<IntentRun, 'results'>, doing:
 }
 
 function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {
-  return isVerb(op) ? verbWords[op].on : undefined;
+  return isOperationName(op) ? operationLabels[op].on : undefined;
 }
 
 function isNodeItem(item: ItemSubject): boolean {

@@ -21,8 +21,8 @@ import { guestPageMessages } from './guestPageMessages.ts';
 export function guestContent(
   guest: GuestPageModel,
   noConsole: string | null = null,
-  verbs: readonly ActionButton[] = [],
-  haVerbs: readonly ActionButton[] = [],
+  operationButtons: readonly ActionButton[] = [],
+  haButtons: readonly ActionButton[] = [],
   revert: ActionButton | null = null,
 ): PageContent {
   const { header, ha, timeline, openInProxmox } = guest;
@@ -51,13 +51,13 @@ export function guestContent(
         kind: 'cards',
         perRow: 2,
         cards: [
-          haCard(ha, haVerbs),
+          haCard(ha, haButtons),
           {
             id: 'guest',
             title: commonMessages.guest(),
             state: guest.guest.state,
             facts: guest.guest.facts,
-            buttons: verbs,
+            buttons: operationButtons,
           },
           { id: 'network', title: guestPageMessages.networkTitle(), facts: guest.network },
           { id: 'safety', title: guestPageMessages.backupTitle(), facts: guest.safety },
@@ -85,7 +85,7 @@ const managedStates = {
 
 function haCard(
   { managed, sentence, facts, clusterPage, placement }: GuestPageModel['ha'],
-  verbs: readonly ActionButton[],
+  operationButtons: readonly ActionButton[],
 ): Card {
   const isExpanded = placement !== 'folded';
   const explain: ActionButton = {
@@ -102,7 +102,7 @@ function haCard(
     buttons: [
       { label: guestPageMessages.clusterHaStatus(), action: clusterPage },
       ...(placement === null ? [] : [explain]),
-      ...verbs,
+      ...operationButtons,
     ],
   };
 }

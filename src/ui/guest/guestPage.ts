@@ -95,7 +95,7 @@ class GuestPage extends BasePage implements ConsolePage {
   build(nowMs: number): PageContent {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
-    const content = guestContent(view, this.#noConsole(), this.#verbs(), this.#haVerbs(), this.#revert());
+    const content = guestContent(view, this.#noConsole(), this.#operationButtons(), this.#haButtons(), this.#revert());
     const connectionRemoved = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
     return {
       ...content,
@@ -167,7 +167,7 @@ class GuestPage extends BasePage implements ConsolePage {
     this.#facts.renew();
   }
 
-  #verbs(): ActionButton[] {
+  #operationButtons(): ActionButton[] {
     const { guest, place, serverSnapshot } = this.#operated();
     return guest === undefined || place === undefined ? [] : guestButtons(this.about, guest, place, serverSnapshot);
   }
@@ -179,7 +179,7 @@ class GuestPage extends BasePage implements ConsolePage {
       : { ...guestButton('revert', this.about, guest, place, serverSnapshot), label: guestPageMessages.revert() };
   }
 
-  #haVerbs(): ActionButton[] {
+  #haButtons(): ActionButton[] {
     const { model } = this.#surroundings;
     const { guest, place, serverSnapshot } = this.#operated();
     const resource = model.resource(model.resourceIdOf(this.about) ?? '');

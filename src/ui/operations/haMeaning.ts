@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { HaResourceVerb } from '../../contract/operate/haVerbNames.ts';
+import type { HaResourceOperation } from '../../contract/operate/haVerbNames.ts';
 import { type HaWish, haWishes } from '../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -105,7 +105,7 @@ export function haMeaning(
   model: FleetModel,
   clusterId: string,
   request: {
-    readonly verb: HaResourceVerb;
+    readonly verb: HaResourceOperation;
     readonly guests: readonly Guest[];
     readonly options: Readonly<Record<string, unknown>>;
   },

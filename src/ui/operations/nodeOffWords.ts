@@ -1,4 +1,4 @@
-import type { NodeVerb } from '../../contract/operate/nodeVerbs.ts';
+import type { NodeOperation } from '../../contract/operate/nodeVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { wantedWord } from '../../domain/states/haResourceStates.ts';
@@ -13,7 +13,7 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 const shutdownTimeoutS = 180;
 
 /** Returns the sentences that describe what a reboot or shutdown of a node does to its guests and to quorum. */
-export function nodeOffLines(model: FleetModel, clusterId: string, node: string, verb: NodeVerb): string[] {
+export function nodeOffLines(model: FleetModel, clusterId: string, node: string, operation: NodeOperation): string[] {
   const quorum = quorumOutlook(model, clusterId, node);
   const counts = { managed: 0, notManaged: 0, unknown: 0 };
   for (const id of model.index(clusterId).guestsOn(node)) {
@@ -31,7 +31,7 @@ export function nodeOffLines(model: FleetModel, clusterId: string, node: string,
     managed + notManaged + unknown === 0
       ? nodeImpactMessages.noRunningGuests()
       : nodeImpactMessages.drainFirst(),
-    ...(managed === 0 ? [] : haLines(managed, verb, canFailOver)),
+    ...(managed === 0 ? [] : haLines(managed, operation, canFailOver)),
     ...(notManaged === 0
       ? []
       : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
@@ -41,10 +41,10 @@ export function nodeOffLines(model: FleetModel, clusterId: string, node: string,
 }
 
 /** The extension does not know the datacenter's shutdown policy, so this describes the default, `conditional`. */
-function haLines(count: number, verb: NodeVerb, canFailOver: boolean): string[] {
+function haLines(count: number, operation: NodeOperation, canFailOver: boolean): string[] {
   if (!canFailOver) return [nodeImpactMessages.haCannotRestart({ count })];
   return [
-    verb === 'reboot_node'
+    operation === 'reboot_node'
       ? nodeImpactMessages.haWaitsForReboot({ count })
       : nodeImpactMessages.haRestartsElsewhere({ count }),
     nodeImpactMessages.shutdownPolicy(),

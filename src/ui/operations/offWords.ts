@@ -1,7 +1,7 @@
-import { guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
-import { haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
+import { guestOperationNames } from '../../contract/operate/guest/guestVerbs.ts';
+import { haResourceOperationNames } from '../../contract/operate/haVerbNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import type { OperationRejection } from './operateGate.ts';
 import { gateOf, type OperationCommand } from './whyOff.ts';
@@ -10,8 +10,8 @@ import { gateOf, type OperationCommand } from './whyOff.ts';
 
 /** The commands for each kind of record, in the groups that menus can disable as a whole. */
 const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, readonly OperationCommand[]>>>> = {
-  guest: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
-  ha: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
+  guest: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
+  ha: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
   node: { nodes: ['reboot_node', 'shut_down_node', 'wake_node'], guests: ['drain'] },
   cluster: { ha: ['arm_ha'] },
   rule: { ha: ['change_ha_rule'] },
@@ -69,5 +69,5 @@ export function offSentences(model: FleetModel, id: string): string[] {
 
 function commandTitle(command: OperationCommand): string {
   if (command === 'drain') return availabilityMessages.drainNode();
-  return command === 'recover' ? availabilityMessages.recover() : verbWords[command].title;
+  return command === 'recover' ? availabilityMessages.recover() : operationLabels[command].title;
 }

@@ -1,12 +1,12 @@
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeLabel } from '../changes/planWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
-import type { GuestRowVerb } from './operateGate.ts';
+import type { GuestRowOperation } from './operateGate.ts';
 
 const listed = 12;
 
@@ -16,20 +16,20 @@ const listed = 12;
  * The last argument can override the operation's default warning and add further side effects.
  */
 export function operateConfirmation(
-  verb: GuestRowVerb,
+  operation: GuestRowOperation,
   guests: readonly Guest[],
   cluster: string,
   level: ProtectionLevel,
-  { stops = verbWords[verb].stops, reported = [] as readonly string[] } = {},
+  { stops = operationLabels[operation].stops, reported = [] as readonly string[] } = {},
 ): Confirmation | null {
-  const { title } = verbWords[verb];
+  const { title } = operationLabels[operation];
   if (stops === null) return null;
   const [only] = guests;
   const whom =
     guests.length === 1 && only !== undefined
       ? changeLabel(only)
       : runStateMessages.guestCount({ count: guests.length });
-  const lines = [stops, ...sideEffects(verb, guests), ...reported];
+  const lines = [stops, ...sideEffects(operation, guests), ...reported];
   if (guests.length > 1) {
     lines.push('', ...guests.slice(0, listed).map((guest) => changeLabel(guest)));
     if (guests.length > listed) lines.push(changeTextMessages.andMore({ count: guests.length - listed }));
@@ -52,16 +52,16 @@ export function operateConfirmation(
 }
 
 /** Describes the less obvious things that Proxmox and HA do as part of an operation. */
-function sideEffects(verb: GuestRowVerb, guests: readonly Guest[]): string[] {
-  if (verb === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
+function sideEffects(operation: GuestRowOperation, guests: readonly Guest[]): string[] {
+  if (operation === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
     return [haImpactMessages.containerRebootTimeout()];
-  if (verb !== 'shutdown' && verb !== 'stop') return [];
+  if (operation !== 'shutdown' && operation !== 'stop') return [];
   const managed = guests.filter(({ haManaged }) => haManaged === 'managed').length;
   if (managed === 0) return [];
   return [
     guests.length === 1
       ? haImpactMessages.keepsOneStopped()
       : haImpactMessages.keepsSomeStopped({ count: managed }),
-    ...(verb === 'shutdown' ? [haImpactMessages.haShutdownTimeout()] : []),
+    ...(operation === 'shutdown' ? [haImpactMessages.haShutdownTimeout()] : []),
   ];
 }

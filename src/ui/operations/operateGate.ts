@@ -2,11 +2,11 @@ import { plainText } from '../../base/text.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { declarationOf, type GuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
-import { type HaResourceVerb, haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
+import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestVerbs.ts';
+import { type HaResourceOperation, haResourceOperationNames } from '../../contract/operate/haVerbNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
-import type { VerbName } from '../../contract/operate/verbs.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { WritePermissions } from '../../domain/model/rights.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
@@ -64,20 +64,20 @@ export function rejection(reason: OffReason, sentence: string): OperationRejecti
 }
 
 /** An operation that can be started from a guest's row. */
-export type GuestRowVerb = GuestVerb | HaResourceVerb;
+export type GuestRowOperation = GuestOperation | HaResourceOperation;
 
 /** Whether an operation acts on an HA resource. */
-export function isHaVerb(verb: string): verb is HaResourceVerb {
-  return haResourceVerbNames.some((name) => name === verb);
+export function isHaOperation(operation: string): operation is HaResourceOperation {
+  return haResourceOperationNames.some((name) => name === operation);
 }
 
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
 export function checkPrivileges(
-  verb: VerbName,
+  operation: OperationName,
   { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
 ): OperationRejection | null {
   if (missingPrivileges.length === 0) return null;
-  const lacking = requiredPrivileges(verb, { vmid: null, node: null }).find(({ privileges }) =>
+  const lacking = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
     privileges.every((privilege) => missingPrivileges.includes(privilege)),
   );
   return lacking === undefined
@@ -98,11 +98,11 @@ export function checkHaAvailable(
 }
 
 /** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
-export function inapplicableReason(verb: GuestRowVerb, guest: Guest): string | null {
+export function inapplicableReason(operation: GuestRowOperation, guest: Guest): string | null {
   const { template, status, kind, haManaged } = guest;
-  const declared = isHaVerb(verb) ? null : declarationOf(verb);
+  const declared = isHaOperation(operation) ? null : declarationOf(operation);
   if (template && declared?.isForTemplates !== true) return availabilityMessages.isTemplate();
-  if (verb === 'add_to_ha') return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
+  if (operation === 'add_to_ha') return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
   if (declared === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
   if (kind === 'lxc' && declared.notForContainers !== undefined) return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
@@ -125,16 +125,16 @@ export const noQuorum: OperationRejection = rejection('noQuorum', availabilityMe
 
 /** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
 export function guestOff(
-  verb: GuestRowVerb,
+  operation: GuestRowOperation,
   guest: Guest,
   place: GuestPlace,
   permissions: WritePermissions | undefined,
 ): OperationRejection | null {
-  const isHa = isHaVerb(verb);
+  const isHa = isHaOperation(operation);
   return (
     checkWriteAccess(permissions, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
     (isHa ? checkHaAvailable(place) : null) ??
-    guestHindrance(verb, guest, place)
+    guestHindrance(operation, guest, place)
   );
 }
 
@@ -142,13 +142,13 @@ export function guestOff(
  * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
  * blocked.
  */
-export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPlace): OperationRejection | null {
+export function guestHindrance(operation: GuestRowOperation, guest: Guest, place: GuestPlace): OperationRejection | null {
   const { quorum, fencing, isNodeLost } = place;
-  const unfit = inapplicableReason(verb, guest);
+  const unfit = inapplicableReason(operation, guest);
   if (unfit !== null) return rejection('unfit', unfit);
   const { lock, haManaged, haState } = guest;
   const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
-  const blocker = operationBlocker(verb, {
+  const blocker = operationBlocker(operation, {
     isQuorate: quorum.state === 'notQuorate' ? false : null,
     disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
     guest: {
@@ -158,7 +158,7 @@ export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPla
       haState,
     },
   });
-  return blocker === null ? checkPrivileges(verb, place) : rejectionFor(blocker);
+  return blocker === null ? checkPrivileges(operation, place) : rejectionFor(blocker);
 }
 
 function rejectionFor(blocker: OperationBlocker): OperationRejection {

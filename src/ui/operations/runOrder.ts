@@ -1,14 +1,14 @@
 import { declarationOf } from '../../contract/operate/guest/guestVerbs.ts';
-import { type GuestRowVerb, isHaVerb } from './operateGate.ts';
+import { type GuestRowOperation, isHaOperation } from './operateGate.ts';
 
 /**
  * Sorts guests in the order of Proxmox's bulk actions: by ascending VMID, or descending when stopping them, because
  * guests that others depend on are usually created first.
  */
 export function inRunOrder<T extends { readonly vmid: number }>(
-  verb: GuestRowVerb,
+  operation: GuestRowOperation,
   guests: readonly T[],
 ): T[] {
-  const sign = !isHaVerb(verb) && declarationOf(verb).isLastFirst === true ? -1 : 1;
+  const sign = !isHaOperation(operation) && declarationOf(operation).isLastFirst === true ? -1 : 1;
   return [...guests].sort((a, b) => sign * (a.vmid - b.vmid));
 }

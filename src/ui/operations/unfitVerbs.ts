@@ -2,9 +2,9 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
-import { haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
-import type { VerbName } from '../../contract/operate/verbs.ts';
+import { guestOperationNames } from '../../contract/operate/guest/guestVerbs.ts';
+import { haResourceOperationNames } from '../../contract/operate/haVerbNames.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
@@ -14,21 +14,21 @@ import { inapplicableReason } from './operateGate.ts';
 /** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
 
 /** Returns the operations that do not apply to a guest. */
-export function unfitForGuest(guest: Guest): VerbName[] {
-  return guestVerbNames.filter((verb) => inapplicableReason(verb, guest) !== null);
+export function unfitForGuest(guest: Guest): OperationName[] {
+  return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
 }
 
 /**
  * Returns the operations that do not apply to the guest of an HA resource. `guest` is `undefined` if it is not
  * listed.
  */
-export function unfitForResource(resource: HaResource, guest: Guest | undefined): VerbName[] {
+export function unfitForResource(resource: HaResource, guest: Guest | undefined): OperationName[] {
   const known = guest ?? missingGuest(resource);
-  return known === null ? [...guestVerbNames] : unfitForGuest(known);
+  return known === null ? [...guestOperationNames] : unfitForGuest(known);
 }
 
 /** Returns the operations that do not apply to a node. */
-export function unfitForNode(node: ClusterNode): VerbName[] {
+export function unfitForNode(node: ClusterNode): OperationName[] {
   const isLost = isNodeLost(node);
   if (isLost === null) return [];
   return isLost ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
@@ -38,7 +38,7 @@ export function unfitForNode(node: ClusterNode): VerbName[] {
 export function unfitForCluster({
   fencing,
   placementModel,
-}: Pick<Cluster, 'fencing' | 'placementModel'>): VerbName[] {
+}: Pick<Cluster, 'fencing' | 'placementModel'>): OperationName[] {
   const { state } = fencing;
   const isArmed = state === 'armed' || state === 'standby';
   return [
@@ -72,13 +72,13 @@ function unfitWords(model: FleetModel, id: string): string {
 export function unfitOnPage(guest: Guest, resource: HaResource | undefined): string {
   return [
     ...unfitForGuest(guest),
-    ...haResourceVerbNames.filter((verb) => inapplicableReason(verb, guest) !== null),
+    ...haResourceOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),
     ...(guest.lock === null ? ['unlock'] : []),
     ...(resource?.state === 'error' ? [] : ['recover']),
   ].join(' ');
 }
 
 /** Formats hidden operations for the context value of a tree row: "!start!resume". */
-export function unfitTags(verbs: readonly string[]): string {
-  return verbs.map((verb) => `!${verb}`).join('');
+export function unfitTags(operations: readonly string[]): string {
+  return operations.map((operation) => `!${operation}`).join('');
 }

@@ -1,14 +1,14 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { declarationOf, guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
+import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestVerbs.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
-import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
+import { recoverButton, operationButton } from '../../domain/text/verbButton.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
   type GuestPlace,
-  type GuestRowVerb,
+  type GuestRowOperation,
   guestOff,
   inapplicableReason,
   checkHaAvailable,
@@ -29,24 +29,24 @@ export function guestButtons(
   // Show either Start or Resume, never both.
   const isHeld = inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const absent = isHeld ? 'start' : 'resume';
-  const verbs = guestVerbNames.filter((verb) => {
-    const { hasButton, notForContainers } = declarationOf(verb);
+  const operations = guestOperationNames.filter((operation) => {
+    const { hasButton, notForContainers } = declarationOf(operation);
     const isKnown = guest.kind !== 'lxc' || notForContainers === undefined;
-    return hasButton === true && isKnown && verb !== absent;
+    return hasButton === true && isKnown && operation !== absent;
   });
-  const buttons = verbs.map((verb) => guestButton(verb, id, guest, place, snapshot));
+  const buttons = operations.map((operation) => guestButton(operation, id, guest, place, snapshot));
   return [...buttons, ...remedyOf(rejection, id)];
 }
 
 /** Returns the button for one operation on a guest, disabled with the reason if the operation is unavailable. */
 export function guestButton(
-  verb: GuestRowVerb,
+  operation: GuestRowOperation,
   id: string,
   guest: Guest,
   place: GuestPlace,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton {
-  return verbButton(verb, [id], guestOff(verb, guest, place, snapshot)?.sentence ?? null);
+  return operationButton(operation, [id], guestOff(operation, guest, place, snapshot)?.sentence ?? null);
 }
 
 function remedyOf(rejection: OperationRejection | null, id: string): ActionButton[] {
@@ -65,13 +65,13 @@ export function guestHaButtons(
 ): ActionButton[] {
   // The button that enables writes is on the guest card, so it is not repeated here.
   const rejection = whyHaIsOff(guest.cluster, place, snapshot);
-  const verbs = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
-    (verb) => (verb === 'add_to_ha') === (guest.haManaged === 'notManaged'),
+  const operations = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
+    (operation) => (operation === 'add_to_ha') === (guest.haManaged === 'notManaged'),
   );
   const sentence = rejection?.sentence ?? null;
   const buttons = [
     ...(resource?.state === 'error' ? [recoverButton([id], sentence)] : []),
-    ...verbs.map((verb) => guestButton(verb, id, guest, place, snapshot)),
+    ...operations.map((operation) => guestButton(operation, id, guest, place, snapshot)),
   ];
   return rejection?.remedy === 'turnOnWrites'
     ? buttons.map((button) => ({ ...button, isReasonShown: true }))
@@ -88,12 +88,12 @@ export function haStackButtons(
   const rejection = whyHaIsOff(key, record, snapshot);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
-  const verbs = [
+  const operations = [
     ...(canArm ? ([isArmed ? 'disarm_ha' : 'arm_ha'] as const) : []),
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
   ];
   return [
-    ...verbs.map((verb) => verbButton(verb, [id], rejection?.sentence ?? null)),
+    ...operations.map((operation) => operationButton(operation, [id], rejection?.sentence ?? null)),
     ...remedyOf(rejection, id),
   ];
 }

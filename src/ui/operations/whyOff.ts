@@ -1,7 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { isGuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
-import type { VerbName } from '../../contract/operate/verbs.ts';
+import { isGuestOperation } from '../../contract/operate/guest/guestVerbs.ts';
+import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { WritePermissions } from '../../domain/model/rights.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
@@ -10,7 +10,7 @@ import { missingGuest } from './missingGuest.ts';
 import {
   guestHindrance,
   checkHaAvailable,
-  isHaVerb,
+  isHaOperation,
   noQuorum,
   type OperationRejection,
   checkWriteAccess,
@@ -21,7 +21,7 @@ import {
 /** Determines which commands are currently available for a record. */
 
 /** A command that can be started from a row, a page, the Command Palette or an alarm. */
-export type OperationCommand = VerbName | 'drain' | 'recover';
+export type OperationCommand = OperationName | 'drain' | 'recover';
 
 /** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
 export type Gate = (command: OperationCommand) => OperationRejection | null;
@@ -47,8 +47,8 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const { quorum, fencing, missingPrivileges } = record;
   const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
   return (command) => {
-    if (isGuestVerb(command)) return closed ?? guestHindrance(command, guest, place);
-    if (isHaVerb(command)) return ha ?? guestHindrance(command, guest, place);
+    if (isGuestOperation(command)) return closed ?? guestHindrance(command, guest, place);
+    if (isHaOperation(command)) return ha ?? guestHindrance(command, guest, place);
     return command === 'recover' && resource?.state !== 'error'
       ? rejection('unfit', availabilityMessages.notInErrorState())
       : ha;
@@ -69,7 +69,7 @@ function nodeOff(
   permissions: WritePermissions | undefined,
 ): OperationRejection | null {
   const { key, quorum } = cluster;
-  const isForGuests = command === 'drain' || isGuestVerb(command);
+  const isForGuests = command === 'drain' || isGuestOperation(command);
   const closed = checkWriteAccess(permissions, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);

@@ -1,9 +1,9 @@
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
-import { isVerb, type VerbName } from '../../contract/operate/verbs.ts';
+import { isOperationName, type OperationName } from '../../contract/operate/verbs.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
+import { operationLabels } from '../../domain/text/verbWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
@@ -121,9 +121,9 @@ export function verdictState(verdict: PlanVerdict['verdict']): StateView {
 }
 
 /** Returns the label and icon for the operation of a change. */
-export function opState(op: IntentOp | VerbName | 'unknown'): StateView {
-  if (isVerb(op)) {
-    const { title, icon } = verbWords[op];
+export function opState(op: IntentOp | OperationName | 'unknown'): StateView {
+  if (isOperationName(op)) {
+    const { title, icon } = operationLabels[op];
     return stateView({ code: `operation.${op}`, params: {}, text: title }, 'calm', icon, `${title}.`);
   }
   switch (op) {

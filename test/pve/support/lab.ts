@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import type { VerbName } from '../../../src/contract/operate/verbs.ts';
+import type { OperationName } from '../../../src/contract/operate/verbs.ts';
 import { type AggregatorAccess, AggregatorApi } from './aggregatorApi.ts';
 import { type CleanupTarget, destroyGuest, findTagged, runTagPrefix } from './cleanup.ts';
 import { runningGuests } from './clusterState.ts';
@@ -110,14 +110,14 @@ export class Lab implements CleanupTarget {
   }
 
   /** Skips the current test, and shows the reason after its title. */
-  skip(context: Mocha.Context, reason: string, operations: readonly VerbName[] = []): never {
+  skip(context: Mocha.Context, reason: string, operations: readonly OperationName[] = []): never {
     for (const operation of operations) this.skippedOperations.add(operation);
     if (context.test) context.test.title += `: ${reason}`;
     return context.skip();
   }
 
   /** Skips the current test if the drain node is running a guest that this run did not create. */
-  async requireFreeDrainNode(context: Mocha.Context, operations: readonly VerbName[] = []): Promise<void> {
+  async requireFreeDrainNode(context: Mocha.Context, operations: readonly OperationName[] = []): Promise<void> {
     const { drainNode } = this.layout;
     const foreign = (await runningGuests(this.pve, drainNode)).filter((vmid) => !this.owns(vmid));
     if (foreign.length > 0)

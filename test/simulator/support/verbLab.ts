@@ -7,7 +7,7 @@ import { testlab } from './testlab.ts';
 import { taskPath, WritingClient } from './writingClient.ts';
 
 /** A verb as a real cluster answered it, and how its task ended. */
-interface VerbRecording {
+interface OperationRecording {
   readonly name: string;
   readonly method: string;
   readonly path: string;
@@ -23,11 +23,11 @@ interface VerbRecording {
   readonly answer?: { readonly data?: unknown; readonly errors?: unknown; readonly message?: string };
 }
 
-export const verbRecordings: ReadonlyMap<string, VerbRecording> = new Map(
+export const operationRecordings: ReadonlyMap<string, OperationRecording> = new Map(
   readFileSync(new URL('../fixtures/verbAnswers.jsonl', import.meta.url), 'utf8')
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line) as VerbRecording)
+    .map((line) => JSON.parse(line) as OperationRecording)
     .map((recording) => [recording.name, recording]),
 );
 
@@ -50,7 +50,7 @@ const guests: readonly GuestSpec[] = [
 ].map((guest): GuestSpec => ({ status: 'stopped', diskGib: 1, memoryGib: 0.5, ...guest }) as GuestSpec);
 
 /** The recorded cluster, with some guests other than usual. */
-export function verbLab(changes: Readonly<Record<number, Partial<GuestSpec>>> = {}): ClusterSpec {
+export function operationLab(changes: Readonly<Record<number, Partial<GuestSpec>>> = {}): ClusterSpec {
   const [local, shared] = testlab.storages;
   if (local === undefined || shared === undefined) throw new Error('the recorded cluster has two storages');
   const fast = { ...local, storage: 'fast', nodes: ['pve1'], configuration: { path: '/mnt/fast' } };
@@ -65,7 +65,7 @@ export function verbLab(changes: Readonly<Record<number, Partial<GuestSpec>>> = 
 }
 
 /** Plays recorded verbs on a simulated cluster and tells where it answers otherwise. */
-export class VerbPlayer {
+export class RecordingPlayer {
   readonly pve: WritingClient;
   readonly #tasks = new Map<string, string>();
 
@@ -73,8 +73,8 @@ export class VerbPlayer {
     this.pve = pve;
   }
 
-  static async start(spec: ClusterSpec): Promise<VerbPlayer> {
-    return new VerbPlayer(await WritingClient.start('testlab', { specs: [spec] }));
+  static async start(spec: ClusterSpec): Promise<RecordingPlayer> {
+    return new RecordingPlayer(await WritingClient.start('testlab', { specs: [spec] }));
   }
 
   close(): Promise<void> {
@@ -86,7 +86,7 @@ export class VerbPlayer {
    */
   async play(step: string): Promise<string[]> {
     const name = step.replace(/^!|…$/g, '');
-    const recording = verbRecordings.get(name);
+    const recording = operationRecordings.get(name);
     if (recording === undefined) throw new Error(`there is no recording '${name}'`);
     if (step.startsWith('!')) return this.#end(recording);
     const result = await this.#ask(recording);
@@ -99,7 +99,7 @@ export class VerbPlayer {
     return [...label(name, found), ...(step.endsWith('…') ? [] : await this.#end(recording))];
   }
 
-  async #end({ name, end, log = [] }: VerbRecording): Promise<string[]> {
+  async #end({ name, end, log = [] }: OperationRecording): Promise<string[]> {
     const upid = this.#tasks.get(name) ?? '';
     if (!upid.startsWith('UPID:')) return [`${name}: no task`];
     const status = await this.pve.endOf(upid);
@@ -114,7 +114,7 @@ export class VerbPlayer {
     ]);
   }
 
-  async #ask({ name, method, path, query, body }: VerbRecording): Promise<CallResult> {
+  async #ask({ name, method, path, query, body }: OperationRecording): Promise<CallResult> {
     const { pve } = this;
     const target = await this.#ownPath(name, path);
     const headers = pve.headers;
@@ -162,7 +162,7 @@ function plain(text: string): string {
     .replace(/\d{4}_\d\d_\d\d-\d\d_\d\d_\d\d/, '…');
 }
 
-function answerDifferences(recording: VerbRecording, result: CallResult): string[] {
+function answerDifferences(recording: OperationRecording, result: CallResult): string[] {
   const { status, reason = 'OK', answer = {} } = recording;
   if (status !== result.status || reason !== result.reason)
     return [`${result.status} ${result.reason} in place of ${status} ${reason}`];

@@ -45,7 +45,7 @@ const raw302: readonly Step[] = [
 const managed = { node: 'pve2', status: 'running', ha: { state: 'started', comment: 'app' } } as const;
 
 /** The recorded verbs in the order in which they make sense, and what was done between them. */
-export const verbScenes: Readonly<Record<string, Sequence>> = {
+export const operationSequences: Readonly<Record<string, Sequence>> = {
   'a machine is started, reset, paused and put to disk': {
     steps: [
       deaf,

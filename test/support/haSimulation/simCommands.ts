@@ -14,7 +14,7 @@ export interface CommandedCluster extends SimulatedCluster {
   delay(seconds: number): void;
 }
 
-const nodeVerbs = new Set([
+const nodeCommands = new Set([
   'power',
   'network',
   'reboot',
@@ -34,9 +34,9 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
   const words = command.trim().split(/\s+/);
   const [verb = '', name = ''] = words;
   const node = sim.nodes.get(name);
-  if (nodeVerbs.has(verb) && node === undefined) throw new SimulationAbort(`there is no node ${name}`);
+  if (nodeCommands.has(verb) && node === undefined) throw new SimulationAbort(`there is no node ${name}`);
   sim.emit(sim.nowS, source, 'execute', { command });
-  if (node !== undefined && nodeVerbs.has(verb)) {
+  if (node !== undefined && nodeCommands.has(verb)) {
     executeOnNode(sim, node, words);
     return;
   }

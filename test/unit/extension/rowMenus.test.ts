@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { withVerbMenus } from '../../../scripts/lib/verbMenus.ts';
+import { withOperationMenus } from '../../../scripts/lib/verbMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import { guestVerbNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
-import { verbWords } from '../../../src/domain/text/verbWords.ts';
+import { guestOperationNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
+import { operationLabels } from '../../../src/domain/text/verbWords.ts';
 import { menuWords, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
@@ -21,7 +21,7 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
   };
 };
 
-const verbs = new Set<string>(guestVerbNames.map((verb) => verbWords[verb].command));
+const operations = new Set<string>(guestOperationNames.map((operation) => operationLabels[operation].command));
 
 /** Returns the guest operations that a row's menu offers, by evaluating the conditions in package.json. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
@@ -29,7 +29,7 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
   const row = createFleetTree(model, clock).row(rowId);
   assert.ok(row);
   return (manifest.contributes.menus['view/item/context'] ?? [])
-    .filter(({ command = '' }) => verbs.has(command))
+    .filter(({ command = '' }) => operations.has(command))
     .flatMap(({ command = '', when = '' }) => {
       const source = /viewItem =~ \/(.*)\/$/.exec(when)?.[1];
       assert.ok(source, when);
@@ -40,7 +40,7 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
 
 describe('commands and menus of guest operations', () => {
   it('are what the verbs declare; run node scripts/writeVerbMenus.ts', () => {
-    assert.deepEqual(withVerbMenus(manifest), manifest);
+    assert.deepEqual(withOperationMenus(manifest), manifest);
   });
 });
 
@@ -99,8 +99,8 @@ describe('a row menu omits operations that do not apply', () => {
     );
     const own = ['change', 'rollBack', 'unlock'].map((name) => `proxbox.guest.${name}`);
     // Pages have their own Revert button next to the pending changes.
-    for (const command of [...verbs, ...own])
-      assert.equal(onPages.has(command), command !== verbWords.revert.command, command);
+    for (const command of [...operations, ...own])
+      assert.equal(onPages.has(command), command !== operationLabels.revert.command, command);
     const unfit = (over: object, resource?: object) =>
       unfitOnPage(buildGuest(150, over), resource === undefined ? undefined : buildResource(150, resource));
     assert.match(unfit({ haManaged: 'notManaged' }), /remove_from_ha.* unlock recover$/);
@@ -127,20 +127,20 @@ describe('a row menu disables operations that are currently unavailable', () => 
     });
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuWords(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
-      const verbs = Object.entries(verbWords).flatMap(([verb, { command }]) => {
+      const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
         const { enablement = '' } =
           manifest.contributes.commands.find((one) => one.command === command) ?? {};
         const source = [...enablement.matchAll(/=~ \/(.*?)\/\)/g)][side]?.[1];
         assert.ok(source, command);
-        assert.match(source, new RegExp(`\\b|${verb}\\)`), command);
-        return new RegExp(source).test(value) ? [verb] : [];
+        assert.match(source, new RegExp(`\\b|${operation}\\)`), command);
+        return new RegExp(source).test(value) ? [operation] : [];
       });
       const menu = manifest.contributes.menus[side === 0 ? 'view/item/context' : 'webview/context'] ?? [];
       const reasons = menu.flatMap(({ command, when = '' }) => {
         const source = /\/(\S*why_\S*)\/$/.exec(when)?.[1];
         return source !== undefined && new RegExp(source).test(value) ? [command?.slice(8)] : [];
       });
-      return `${verbs.join(' ')}: ${reasons.join(' ')}`;
+      return `${operations.join(' ')}: ${reasons.join(' ')}`;
     });
     assert.equal(inTree, onPage);
     return inTree ?? '';

@@ -4,7 +4,7 @@ import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
-import { verbWords } from '../../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../../src/domain/text/verbWords.ts';
 import {
   chooseTls,
   draftNode,
@@ -86,7 +86,7 @@ describe('NetBox setting', () => {
 /** Returns the commands in the registry's list and in the table of operations. */
 function registeredCommands(): string[] {
   const written = [...registry.matchAll(/^ {2}'(proxbox\.[\w.]+)',$/gm)].map((match) => match[1] ?? '');
-  return [...written, ...Object.values(verbWords).map(({ command }) => command)];
+  return [...written, ...Object.values(operationLabels).map(({ command }) => command)];
 }
 
 describe('manifest', () => {

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { isVerb } from '../../../contract/operate/verbs.ts';
+import { isOperationName } from '../../../contract/operate/verbs.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
@@ -29,7 +29,7 @@ export interface RecoverRunOptions {
   readonly runs: RunEngine;
   readonly taskRunner: TaskRunner;
   /** Determines the result of an interrupted operation; `null` for an item that is not an operation. */
-  readonly endOfVerb: (
+  readonly recoverOperation: (
     item: RunItemRecord,
     cluster: IntentCluster,
     context: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
@@ -94,7 +94,7 @@ async function endOf(
       clock,
       'cancelled',
       'interrupted',
-      isVerb(item.op) ? applyResultMessages.stepNotStarted() : applyResultMessages.changeNotStarted(),
+      isOperationName(item.op) ? applyResultMessages.stepNotStarted() : applyResultMessages.changeNotStarted(),
     );
   if (item.status === 'queued') return leftOut();
   if (item.op === 'delete') {
@@ -129,7 +129,7 @@ async function endOf(
   const announced = readAnnounced(item);
   const end =
     announced === null
-      ? await options.endOfVerb(item, cluster, { isStopped, onTask, ...cancellation })
+      ? await options.recoverOperation(item, cluster, { isStopped, onTask, ...cancellation })
       : await endOfInterrupted(announced, item, taskRunner, { cluster, isStopped, onTask });
   if (end === null) return unknown(applyResultMessages.changeNotRecorded());
   return endedWith(end);

@@ -3,7 +3,7 @@ import { redactText } from '../../../base/redact.ts';
 import type { StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
-import type { VerbName } from '../../../contract/operate/verbs.ts';
+import type { OperationName } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -19,14 +19,14 @@ import { NodeOffline } from './operatedGuest.ts';
 import { alreadySo } from './operationEnd.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectName } from './subject.ts';
-import type { Verb, VerbObstacle } from './verb.ts';
+import type { Operation, StepBlocker } from './verb.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
 
 /** An operation with its subject and options. */
 export interface ReadStep {
-  readonly name: VerbName;
-  readonly verb: Verb<Subject, unknown>;
+  readonly name: OperationName;
+  readonly operation: Operation<Subject, unknown>;
   /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
   readonly options: unknown;
   readonly subject: SubjectName;
@@ -40,7 +40,7 @@ export interface CheckOptions {
   readonly settings: ReadIntentSettings;
   readonly patiently: Patiently;
   /** Why an open approval request prevents the step; `null` if none does. */
-  readonly approvalBlocker?: (cluster: string, step: GuardedStep) => Promise<VerbObstacle | null>;
+  readonly approvalBlocker?: (cluster: string, step: GuardedStep) => Promise<StepBlocker | null>;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -55,19 +55,19 @@ export async function checkStep(
   step: ReadStep,
   { cluster, actor, settings, patiently, approvalBlocker }: CheckOptions,
 ): Promise<{ readonly subject: Subject } | Halt> {
-  const { verb, options, expectedName } = step;
+  const { operation, options, expectedName } = step;
   const { api } = cluster;
   const [person, switches] = await patiently(() => Promise.all([actor.renewed(), settings()]));
   if (person === null) return halt('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
-  if (!person.has(verb.on.permission))
+  if (!person.has(operation.on.permission))
     return halt(
       'permission_missing',
-      operationStepMessages.permissionMissing({ actor: actor.actor, permission: verb.on.permission }),
+      operationStepMessages.permissionMissing({ actor: actor.actor, permission: operation.on.permission }),
     );
   const readOnly = writeBlocker(switches, cluster);
   if (readOnly !== null) return halt(readOnly.code, readOnly.message);
   const target = {
-    subject: verb.on.label(step.subject) ?? operationStepMessages.unnamedSubject(),
+    subject: operation.on.label(step.subject) ?? operationStepMessages.unnamedSubject(),
     cluster: cluster.key,
   };
   try {
@@ -76,7 +76,7 @@ export async function checkStep(
     const isOffline = async (node: string): Promise<boolean> => (await membershipPromise).offlineNodes.has(node);
     const [membership, subject] = await Promise.all([
       membershipPromise,
-      verb.on.read(api, step.subject, isOffline),
+      operation.on.read(api, step.subject, isOffline),
       probe.privileges(),
     ]);
     if (subject === null) return halt('guest_gone', operationStepMessages.subjectGone(target));
@@ -88,14 +88,14 @@ export async function checkStep(
           : operationStepMessages.renamed({ ...target, name: subject.name, expected: expectedName }),
         operationStepMessages.confirmIdentity(),
       );
-    if (options !== undefined && (await verb.isSo(subject, options, api, null)))
-      return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
+    if (options !== undefined && (await operation.isSo(subject, options, api, null)))
+      return { ...alreadySo(operation, subject, options), status: 'skipped', reason: 'already_so' };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
     const blocker =
       (await sharedBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
-        : ((await verb.blocker(subject, options, api)) ??
+        : ((await operation.blocker(subject, options, api)) ??
           (await patiently(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
           null));
     return blocker === null ? { subject } : halt(blocker.code, blocker.message);
@@ -135,13 +135,13 @@ export async function checkSteps(steps: readonly ReadStep[], options: CheckOptio
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */
 async function sharedBlocker(
-  { name, verb, options }: ReadStep,
+  { name, operation, options }: ReadStep,
   subject: Subject,
   { isQuorate }: Membership,
   api: ClusterApi,
   probe: ClusterProbe,
-): Promise<VerbObstacle | null> {
-  const blocker = operationBlocker(name, { isQuorate, ...(await verb.on.conditions?.(subject, api)) });
+): Promise<StepBlocker | null> {
+  const blocker = operationBlocker(name, { isQuorate, ...(await operation.on.conditions?.(subject, api)) });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
   const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,

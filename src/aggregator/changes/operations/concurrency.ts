@@ -10,7 +10,7 @@ const haConcurrency = 10;
 /** Returns how many steps run at a time if the request does not say. */
 export function defaultConcurrency(steps: readonly OperateStep[]): number {
   const areIndependent =
-    steps.every(({ verb }) => waitingForHa.has(verb)) &&
+    steps.every(({ verb: operation }) => waitingForHa.has(operation)) &&
     new Set(steps.map(({ vmid }) => vmid)).size === steps.length;
   return areIndependent ? Math.min(steps.length, haConcurrency) : 1;
 }

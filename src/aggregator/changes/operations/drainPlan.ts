@@ -58,8 +58,8 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
       };
     // A lock is temporary, so it is no reason to shut the guest down.
     if (found.lock !== null) {
-      const verb = found.lock === 'migrate' ? 'migrating' : 'undecided';
-      return { vmid, name, kind, verb, target: null, reason: found.blocker?.message ?? null };
+      const action = found.lock === 'migrate' ? 'migrating' : 'undecided';
+      return { vmid, name, kind, verb: action, target: null, reason: found.blocker?.message ?? null };
     }
     const choice = places.choose(guest, found);
     return 'target' in choice

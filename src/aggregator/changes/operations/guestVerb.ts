@@ -1,10 +1,10 @@
-import type { GuestCall, GuestVerbDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
-import type { OptionsOf, VerbTakes } from '../../../contract/operate/verbOption.ts';
+import type { GuestCall, GuestOperationDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
+import type { OptionsOf, OptionDeclarations } from '../../../contract/operate/verbOption.ts';
 import { guestPath } from '../intentCluster.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
 import { guests, type OperatedGuest } from './operatedGuest.ts';
-import type { VerbCall } from './sendVerb.ts';
-import type { CallContext, Verb, VerbObstacle } from './verb.ts';
+import type { OperationCall } from './sendVerb.ts';
+import type { CallContext, Operation, StepBlocker } from './verb.ts';
 
 /** Builds an executable guest operation from its declaration. */
 
@@ -13,7 +13,7 @@ type Carried<Parameter extends string> = Readonly<Partial<Record<Parameter, stri
 
 /** The parts of a guest operation that its declaration cannot provide, because they depend on the live cluster. */
 export interface GuestConduct<Options, Parameter extends string>
-  extends Partial<Omit<Verb<OperatedGuest, Options>, 'on' | 'done' | 'already' | 'taskTypes' | 'call'>> {
+  extends Partial<Omit<Operation<OperatedGuest, Options>, 'on' | 'done' | 'already' | 'taskTypes' | 'call'>> {
   /** Returns additional parameters for the call. Rejects with `HttpFailure` when a required read fails. */
   more?(guest: OperatedGuest, options: Options, context: CallContext): Promise<Carried<Parameter>>;
 }
@@ -22,10 +22,10 @@ export interface GuestConduct<Options, Parameter extends string>
  * Combines a declaration with its live checks. By default, the task's result decides success, and {@link misfit}
  * finds the blockers.
  */
-export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
-  declared: GuestVerbDeclaration<Takes, Parameter>,
+export function guestOperation<Takes extends OptionDeclarations, Parameter extends string>(
+  declared: GuestOperationDeclaration<Takes, Parameter>,
   { more, ...conduct }: GuestConduct<OptionsOf<Takes>, Parameter> = {},
-): Verb<OperatedGuest, OptionsOf<Takes>> {
+): Operation<OperatedGuest, OptionsOf<Takes>> {
   const { call, isCancellable = false } = declared;
   return {
     on: guests,
@@ -44,15 +44,15 @@ export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
 }
 
 /** Returns recovery advice for a guest that a failed operation left locked, or `null`. */
-export function leftLocked({ lock }: GuestVerbDeclaration, guest: OperatedGuest): string | null {
+export function leftLocked({ lock }: GuestOperationDeclaration, guest: OperatedGuest): string | null {
   return lock !== undefined && guest.lock === lock ? guestStepMessages.leftLocked() : null;
 }
 
 /** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
 export function misfit(
-  { notForContainers, isForTemplates, from, notFrom }: GuestVerbDeclaration,
+  { notForContainers, isForTemplates, from, notFrom }: GuestOperationDeclaration,
   guest: OperatedGuest,
-): VerbObstacle | null {
+): StepBlocker | null {
   const { kind, vmid, isTemplate, status } = guest;
   if (kind === 'lxc' && notForContainers !== undefined)
     return { code: 'not_for_containers', message: notForContainers };
@@ -70,7 +70,7 @@ function callFor<Takes, Parameter extends string>(
   guest: OperatedGuest,
   options: OptionsOf<Takes>,
   more: Carried<Parameter> | undefined,
-): VerbCall {
+): OperationCall {
   const { node, kind, vmid } = guest;
   const given: Readonly<Record<string, unknown>> = { ...options };
   const filled = (typeof path === 'string' ? path : path[kind])

@@ -10,7 +10,7 @@ import { haObjection, haPreference } from './haPreference.ts';
 import { type MigrationCheck, type NodeRejection, readMigrationCheck } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
-import type { VerbObstacle } from './verb.ts';
+import type { StepBlocker } from './verb.ts';
 
 /** Evaluates the nodes that a guest could migrate to. */
 
@@ -30,7 +30,7 @@ export interface MigrationTarget {
 /** The candidate nodes for a guest, and anything that prevents all migrations. */
 export interface Migration {
   /** What prevents any migration; `null` when nothing does. */
-  readonly blocker: VerbObstacle | null;
+  readonly blocker: StepBlocker | null;
   /** The guest's lock, such as `migrate` or `backup`. A locked guest has a blocker and no targets. */
   readonly lock: string | null;
   readonly targets: readonly MigrationTarget[];
@@ -106,7 +106,7 @@ export async function readMigration(
 }
 
 /** Returns the blocker for a guest that another migration has locked. */
-export function alreadyMigrating(vmid: number): VerbObstacle {
+export function alreadyMigrating(vmid: number): StepBlocker {
   return { code: 'guest_locked', message: migrationCheckMessages.alreadyMigrating({ vmid }) };
 }
 
@@ -120,7 +120,7 @@ function localResourceBlocker(
   { vmid, status }: MovedGuest,
   { hostDevices, mappedDevices, localImages }: MigrationCheck,
   { hostMounts }: GuestNeeds,
-): VerbObstacle | null {
+): StepBlocker | null {
   const code = 'local_resources_block_online_migrate';
   if (hostDevices.length > 0)
     return {

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
-import type { GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
+import type { GuestOperation } from '../../../contract/operate/guest/guestVerbs.ts';
 import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import { isVerb, verbOptionsSchema } from '../../../contract/operate/verbs.ts';
+import { isOperationName, operationOptionsSchema } from '../../../contract/operate/verbs.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
@@ -33,7 +33,7 @@ import { readOperatedGuest } from './operatedGuest.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
 import { type OperateWorkOptions, operateWork } from './operateWork.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
-import { verbOf } from './verbTable.ts';
+import { operationByName } from './verbTable.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
 /** The service behind the `/operate` routes. */
@@ -60,7 +60,7 @@ export interface OperateCommand {
 /** Identifies an option of a guest operation, together with the options chosen so far. */
 export interface OptionQuestion {
   readonly vmid: number;
-  readonly verb: GuestVerb;
+  readonly operation: GuestOperation;
   readonly option: string;
   readonly chosen: Readonly<Record<string, string>>;
 }
@@ -84,7 +84,7 @@ export class OperateService {
     const { runUuid, atOnce, drainNode = null } = command;
     requireOneOf(
       actor,
-      command.steps.map(({ verb }) => verbOf(verb).on.permission),
+      command.steps.map(({ verb: operation }) => operationByName(operation).on.permission),
     );
     const requestHash = createHash('sha256')
       .update(JSON.stringify(['operate', cluster.key, actor.actor, atOnce, command.steps]))
@@ -103,9 +103,9 @@ export class OperateService {
         actor,
         requestHash,
         planHash: null,
-        items: command.steps.map(({ verb, vmid = null, node = null, name, options }, index) =>
+        items: command.steps.map(({ verb: operation, vmid = null, node = null, name, options }, index) =>
           queuedItem({
-            ...{ run_uuid: runUuid, item_index: index, op: verb, vmid, node },
+            ...{ run_uuid: runUuid, item_index: index, op: operation, vmid, node },
             name: name == null ? null : plainText(name, 255),
             options_json: options === undefined ? null : JSON.stringify(options),
           }),
@@ -174,14 +174,14 @@ export class OperateService {
    */
   async choices(
     cluster: IntentCluster,
-    { vmid, verb, option, chosen }: OptionQuestion,
+    { vmid, operation, option, chosen }: OptionQuestion,
   ): Promise<OptionChoices> {
-    const list = verbOf(verb).choices?.[option];
+    const list = operationByName(operation).choices?.[option];
     if (list === undefined)
       throw new ChangeRejectedError(
         404,
         'option_unknown',
-        operationStepMessages.noChoices({ operation: verb, option }),
+        operationStepMessages.noChoices({ operation, option }),
       );
     try {
       const guest = await readOperatedGuest(cluster.api, vmid);
@@ -193,7 +193,7 @@ export class OperateService {
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
-        this.#options.approvalBlocker(cluster.key, { verb, vmid, options: { ...chosen, [option]: value } }),
+        this.#options.approvalBlocker(cluster.key, { verb: operation, vmid, options: { ...chosen, [option]: value } }),
       );
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, vmid, error) : error;
@@ -204,7 +204,7 @@ export class OperateService {
   check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
     requireOneOf(
       actor,
-      steps.map(({ verb }) => verbOf(verb).on.permission),
+      steps.map(({ verb: operation }) => operationByName(operation).on.permission),
     );
     const parsed = steps.map((step) =>
       step.options === undefined ? withOptions(step, undefined) : readStep(step),
@@ -248,14 +248,14 @@ export class OperateService {
     cluster: IntentCluster,
     options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
   ): Promise<ChangeEnd | null> {
-    if (!isVerb(item.op) || item.started_at_ms === null) return null;
+    if (!isOperationName(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner } = this.#options;
     return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
   }
 }
 
 function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ReadStep {
-  if (!isVerb(op)) throw new Error(`${op} is not an operation`);
+  if (!isOperationName(op)) throw new Error(`${op} is not an operation`);
   return readStep({
     verb: op,
     ...(vmid === null ? {} : { vmid }),
@@ -266,7 +266,7 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
 }
 
 function readStep(step: OperateStep): ReadStep {
-  const parsed = parseWithinLimits(verbOptionsSchema(step.verb), step.options ?? {});
+  const parsed = parseWithinLimits(operationOptionsSchema(step.verb), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
     const option = issue?.path.join('.') ?? '';
@@ -283,13 +283,13 @@ function readStep(step: OperateStep): ReadStep {
 }
 
 function withOptions(step: OperateStep, options: unknown): ReadStep {
-  const verb = verbOf(step.verb);
+  const operation = operationByName(step.verb);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
-  if (verb.on.label(subject) === null)
+  if (operation.on.label(subject) === null)
     throw new ChangeRejectedError(
       422,
       'subject_missing',
       operationStepMessages.subjectMissing({ operation: step.verb }),
     );
-  return { name: step.verb, verb, options, subject, expectedName: step.name ?? null };
+  return { name: step.verb, operation, options, subject, expectedName: step.name ?? null };
 }

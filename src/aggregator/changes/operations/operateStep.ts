@@ -15,7 +15,7 @@ import { type CheckOptions, checkStep, type ReadStep } from './checkStep.ts';
 import { notSent, rejectedResult } from './operationEnd.ts';
 import { OperationJob } from './operationJob.ts';
 import { proxmoxSays } from './proxmoxSays.ts';
-import { sendVerb, type VerbCall } from './sendVerb.ts';
+import { sendOperationCall, type OperationCall } from './sendVerb.ts';
 import { notSentYet, parseSentRecord, type SentRecord } from './sentRecord.ts';
 import type { Subject } from './subject.ts';
 import type { VmidAllocator } from './vmidAllocator.ts';
@@ -59,7 +59,7 @@ export async function operateStep(
 }
 
 async function send(
-  { verb, options }: ReadStep,
+  { operation, options }: ReadStep,
   subject: Subject,
   { clock, taskRunner, vmids }: StepOptions,
   context: TaskContext,
@@ -75,19 +75,19 @@ async function send(
     return reservation.vmid;
   };
   try {
-    let call: VerbCall;
+    let call: OperationCall;
     try {
-      call = await verb.call(subject, options, { api: cluster.api, reserveVmid });
+      call = await operation.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       return rejectedResult(`${proxmoxSays(error.message)} ${changeServiceMessages.nothingChanged()}`);
     }
     const job = new OperationJob({
-      ...{ verb, options, subject, clock, context },
+      ...{ operation, options, subject, clock, context },
       record: () => record,
       isRecovery: false,
     });
-    return await taskRunner.run(job, () => sendVerb(cluster, call), {
+    return await taskRunner.run(job, () => sendOperationCall(cluster, call), {
       ...context,
       onSending(sent) {
         record = { ...record, ...sent };
@@ -105,7 +105,7 @@ async function send(
  */
 export function recoverStep(
   item: RunItemRecord,
-  { verb, options }: ReadStep,
+  { operation, options }: ReadStep,
   { clock, taskRunner, ...context }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner'>,
 ): Promise<ChangeEnd> {
   const { vmid, node, name, upid } = item;
@@ -113,13 +113,13 @@ export function recoverStep(
   const { sentMs, earlierTasks } = record;
   if (sentMs === null) return Promise.resolve(notSent());
   const job = new OperationJob({
-    ...{ verb, options, clock, context },
+    ...{ operation, options, clock, context },
     subject: { vmid, node, name },
     record: () => record,
     isRecovery: true,
   });
   // The stored task may be one that HA started for the step. Then the call itself has succeeded.
-  const isOwnTask = upid !== null && verb.taskTypes.includes(parseUpid(upid).type);
+  const isOwnTask = upid !== null && operation.taskTypes.includes(parseUpid(upid).type);
   const dispatch: Dispatch =
     upid === null
       ? {

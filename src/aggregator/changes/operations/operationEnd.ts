@@ -4,7 +4,7 @@ import type { CallResult } from '../tasks/taskJob.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { backupLimit, proxmoxSays } from './proxmoxSays.ts';
 import type { Subject } from './subject.ts';
-import type { Verb } from './verb.ts';
+import type { Operation } from './verb.ts';
 
 /** Builds the results of operations. */
 
@@ -25,11 +25,11 @@ export function reached(message: string, call: CallResult, wasOverruled = false)
 
 /** The result of an operation that had nothing to do. */
 export function alreadySo<Of extends Subject, Options>(
-  verb: Verb<Of, Options>,
+  operation: Operation<Of, Options>,
   subject: Of,
   options: Options,
 ): ChangeEnd {
-  const message = verb.already?.(options) ?? operationStepMessages.alreadyInState({ state: subject.state });
+  const message = operation.already?.(options) ?? operationStepMessages.alreadyInState({ state: subject.state });
   return { outcome: null, status: 'skipped', reason: 'already_so', message };
 }
 

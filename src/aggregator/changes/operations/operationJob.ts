@@ -12,12 +12,12 @@ import { proxmoxSays } from './proxmoxSays.ts';
 import { sendRemoval } from './sendRemoval.ts';
 import type { SentRecord } from './sentRecord.ts';
 import type { Subject, SubjectName } from './subject.ts';
-import type { Progress, SentOperation, Verb } from './verb.ts';
+import type { Progress, SentOperation, Operation } from './verb.ts';
 
 /** The task job that verifies an operation. */
 
 export interface OperationJobOptions<Of extends Subject, Options> {
-  readonly verb: Verb<Of, Options>;
+  readonly operation: Operation<Of, Options>;
   readonly options: Options;
   /** Where the subject was when the call was sent. */
   readonly subject: SubjectName;
@@ -50,32 +50,32 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
 
   constructor(of: OperationJobOptions<Of, Options>) {
     this.#of = of;
-    const { verb, subject, context } = of;
+    const { operation, subject, context } = of;
     const { node, vmid } = subject;
-    const types = verb.taskTypes;
+    const types = operation.taskTypes;
     this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
-    this.timeoutMs = verb.timeoutMs;
-    this.searchMs = of.isRecovery && verb.isIdempotent === true ? idempotentSearchMs : undefined;
-    if (verb.isCancellable === true) this.stopTask = (upid) => sendRemoval(context.cluster, taskPath(upid));
+    this.timeoutMs = operation.timeoutMs;
+    this.searchMs = of.isRecovery && operation.isIdempotent === true ? idempotentSearchMs : undefined;
+    if (operation.isCancellable === true) this.stopTask = (upid) => sendRemoval(context.cluster, taskPath(upid));
   }
 
   async identify(upids: readonly string[]): Promise<string | null> {
-    const { verb, options, context } = this.#of;
-    if (verb.identify === undefined) return upids.length === 1 ? (upids[0] ?? null) : null;
+    const { operation, options, context } = this.#of;
+    if (operation.identify === undefined) return upids.length === 1 ? (upids[0] ?? null) : null;
     const now = await this.#read();
-    return now === null ? null : verb.identify(upids, now, options, context.cluster.api, this.#sent(null));
+    return now === null ? null : operation.identify(upids, now, options, context.cluster.api, this.#sent(null));
   }
 
   async isEffectVisible(): Promise<boolean> {
-    const { verb, options, context } = this.#of;
+    const { operation, options, context } = this.#of;
     const now = await this.#read();
-    if (now === null) return verb.succeedsWhenGone === true;
+    if (now === null) return operation.succeedsWhenGone === true;
     const sent = this.#sent(null);
-    return verb.isNoted?.(now, options, sent) === true || verb.isSo(now, options, context.cluster.api, sent);
+    return operation.isNoted?.(now, options, sent) === true || operation.isSo(now, options, context.cluster.api, sent);
   }
 
   async verify(call: CallResult, waiting: Waiting): Promise<ChangeEnd | Undecided> {
-    const { verb, options, context } = this.#of;
+    const { operation, options, context } = this.#of;
     const { api } = context.cluster;
     if (call.state === 'refused') {
       const end = rejectedResult(`${proxmoxSays(call.message)} ${changeServiceMessages.nothingChanged()}`);
@@ -83,35 +83,35 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#doneByOthers().catch(() => null)) ?? end;
     }
-    if (verb.isVerifiedByTask === true && call.state === 'ok') return reached(verb.done(options), call);
+    if (operation.isVerifiedByTask === true && call.state === 'ok') return reached(operation.done(options), call);
     if (call.state === 'failed' && lostRace.test(call.message)) {
       const skipped = await this.#doneByOthers();
       if (skipped !== null) return skipped;
     }
     const now = await this.#read();
     if (now === null)
-      return verb.succeedsWhenGone === true
-        ? reached(verb.done(options), call)
+      return operation.succeedsWhenGone === true
+        ? reached(operation.done(options), call)
         : unknown(operationStepMessages.subjectVanished({ subject: this.#label }));
     const sent = this.#sent(call);
-    if (await verb.isSo(now, options, api, sent)) {
+    if (await operation.isSo(now, options, api, sent)) {
       this.#firstReached ??= now;
-      const isSettled = verb.isSettled?.(now, this.#firstReached, options) ?? true;
-      return isSettled || waiting.isLate ? reached(verb.done(options), call, this.#wasOverruled) : 'pending';
+      const isSettled = operation.isSettled?.(now, this.#firstReached, options) ?? true;
+      return isSettled || waiting.isLate ? reached(operation.done(options), call, this.#wasOverruled) : 'pending';
     }
-    const wayOut = verb.wayOut?.(now, options, sent) ?? null;
-    const isNoted = verb.isNoted?.(now, options, sent) ?? null;
+    const wayOut = operation.wayOut?.(now, options, sent) ?? null;
+    const isNoted = operation.isNoted?.(now, options, sent) ?? null;
     if (this.#mayStillHappen(call, isNoted)) {
-      const givenUp = (await verb.whyGivenUp?.(now, options, api, sent)) ?? null;
+      const givenUp = (await operation.whyGivenUp?.(now, options, api, sent)) ?? null;
       if (givenUp !== null) {
         if (givenUp.upid !== null) await context.onTask(givenUp.upid, null);
         return gaveUp(`${now.statusText} ${givenUp.message}`, wayOut);
       }
-      const progress = (await verb.progress?.(now, api)) ?? null;
+      const progress = (await operation.progress?.(now, api)) ?? null;
       if (progress !== null && (await this.#isProgressing(now, progress))) return 'progressing';
       if (!waiting.isLate) return 'pending';
     }
-    if (call.state === 'failed' && !waiting.isLate && (await verb.isOverruled?.(now, api)) === true) {
+    if (call.state === 'failed' && !waiting.isLate && (await operation.isOverruled?.(now, api)) === true) {
       this.#wasOverruled = true;
       return 'pending';
     }
@@ -119,9 +119,9 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
       waitedMs: waiting.elapsedMs,
       isRecovery: this.#of.isRecovery,
       isNoted,
-      isVisible: verb.isVerifiedByTask !== true,
+      isVisible: operation.isVerifiedByTask !== true,
       wayOut,
-      afterCancel: verb.afterCancel ?? null,
+      afterCancel: operation.afterCancel ?? null,
     });
   }
 
@@ -131,22 +131,22 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   #mayStillHappen(call: CallResult, isNoted: boolean | null): boolean {
-    const { verb, isRecovery } = this.#of;
-    if (verb.isVerifiedByTask === true) return false;
+    const { operation, isRecovery } = this.#of;
+    if (operation.isVerifiedByTask === true) return false;
     if (call.state !== 'unknown') return call.state === 'ok';
     // A recovery has already waited during its search.
     if (isRecovery && isNoted === false) return false;
     // Without a task, only a state that the user asked for is worth waiting for; a new snapshot or clone could be anyone's.
-    return call.isTaskMissing !== true || verb.isIdempotent === true;
+    return call.isTaskMissing !== true || operation.isIdempotent === true;
   }
 
   get #label(): string {
-    return this.#of.verb.on.label(this.#of.subject) ?? operationStepMessages.unnamedSubject();
+    return this.#of.operation.on.label(this.#of.subject) ?? operationStepMessages.unnamedSubject();
   }
 
   #read(): Promise<Of | null> {
-    const { verb, subject, context } = this.#of;
-    return verb.on.read(context.cluster.api, subject);
+    const { operation, subject, context } = this.#of;
+    return operation.on.read(context.cluster.api, subject);
   }
 
   #sent(call: CallResult | null): SentOperation {
@@ -163,10 +163,10 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   async #doneByOthers(): Promise<ChangeEnd | null> {
-    const { verb, options, context } = this.#of;
+    const { operation, options, context } = this.#of;
     const now = await this.#read();
-    const isSo = now !== null && (await verb.isSo(now, options, context.cluster.api, null));
-    return isSo ? alreadySo(verb, now, options) : null;
+    const isSo = now !== null && (await operation.isSo(now, options, context.cluster.api, null));
+    return isSo ? alreadySo(operation, now, options) : null;
   }
 
   /** Reports the progress of the task that does the work. Without such a task, the wait is bounded. */

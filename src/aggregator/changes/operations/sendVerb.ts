@@ -1,5 +1,5 @@
-import type { GuestVerbDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
-import { guestVerbNames, guestVerbs } from '../../../contract/operate/guest/guestVerbs.ts';
+import type { GuestOperationDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
+import { guestOperationNames, guestOperations } from '../../../contract/operate/guest/guestVerbs.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { sendRemoval } from './sendRemoval.ts';
@@ -7,7 +7,7 @@ import { sendRemoval } from './sendRemoval.ts';
 /** Sends the calls of operations to Proxmox, restricted to an allowlist. */
 
 /** The Proxmox API call that performs an operation. */
-export type VerbCall =
+export type OperationCall =
   | { readonly path: string; readonly params: PveParams; readonly method?: 'PUT' }
   /** Path of the DELETE request. */
   | { readonly removes: string };
@@ -15,7 +15,7 @@ export type VerbCall =
 type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
 
 /** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendRemoval}. */
-function guestCalls({ isRemoval, path, parameters = [] }: GuestVerbDeclaration['call']): AllowedCall[] {
+function guestCalls({ isRemoval, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
   if (isRemoval === true) return [];
   return (typeof path === 'string' ? [path] : Object.values(path)).map((one) => [
     new RegExp(
@@ -32,7 +32,7 @@ const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disab
 
 /** The paths that operations may call, each with its allowed parameters. */
 const allowed: readonly AllowedCall[] = [
-  ...guestVerbNames.flatMap((verb) => guestCalls(guestVerbs[verb].call)),
+  ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [/^\/cluster\/ha\/status\/arm-ha$/, []],
@@ -50,7 +50,7 @@ const allowed: readonly AllowedCall[] = [
  * Sends an operation's call and returns the task's UPID. This is the only way that operations reach Proxmox, and no
  * allowed call destroys, overwrites or rolls back a guest. Rejects with `HttpFailure`.
  */
-export function sendVerb(cluster: IntentCluster, call: VerbCall): Promise<unknown> {
+export function sendOperationCall(cluster: IntentCluster, call: OperationCall): Promise<unknown> {
   if ('removes' in call) return sendRemoval(cluster, call.removes);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);

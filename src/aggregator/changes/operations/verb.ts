@@ -1,13 +1,13 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import type { GivenUp } from '../tasks/haTasks.ts';
-import type { VerbCall } from './sendVerb.ts';
+import type { OperationCall } from './sendVerb.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** The interface that every executable operation implements. */
 
 /** Why an operation is not possible now, as a code and a sentence. */
-export interface VerbObstacle {
+export interface StepBlocker {
   readonly code: string;
   readonly message: string;
 }
@@ -46,7 +46,7 @@ export interface Progress {
 }
 
 /** An operation. The task runner sends and follows all of them alike; this is what differs. Methods reject with `HttpFailure`. */
-export interface Verb<Of extends Subject, Options> {
+export interface Operation<Of extends Subject, Options> {
   readonly on: SubjectKind<Of>;
   /** The message for success: "Started." */
   done(options: Options): string;
@@ -66,9 +66,9 @@ export interface Verb<Of extends Subject, Options> {
     subject: Of,
     options: Options,
     api: ClusterApi,
-  ): VerbObstacle | null | Promise<VerbObstacle | null>;
+  ): StepBlocker | null | Promise<StepBlocker | null>;
   /** Builds the call. */
-  call(subject: Of, options: Options, context: CallContext): VerbCall | Promise<VerbCall>;
+  call(subject: Of, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
   /** Picks its own task among candidates after a lost reply. Default: the only candidate. */
   identify?(
     upids: readonly string[],

@@ -1,32 +1,32 @@
 import {
   declarationOf,
-  type GuestVerb,
-  type GuestVerbOptions,
-  isGuestVerb,
+  type GuestOperation,
+  type GuestOperationOptions,
+  isGuestOperation,
 } from '../../../contract/operate/guest/guestVerbs.ts';
 import type {
-  HaGroupVerb,
-  HaGroupVerbOptions,
-  HaRuleVerb,
-  HaRuleVerbOptions,
+  HaGroupOperation,
+  HaGroupOperationOptions,
+  HaRuleOperation,
+  HaRuleOperationOptions,
 } from '../../../contract/operate/haConfigVerbs.ts';
-import type { HaResourceVerb } from '../../../contract/operate/haVerbNames.ts';
+import type { HaResourceOperation } from '../../../contract/operate/haVerbNames.ts';
 import type {
-  HaResourceVerbOptions,
-  HaStackVerb,
-  HaStackVerbOptions,
+  HaResourceOperationOptions,
+  HaStackOperation,
+  HaStackOperationOptions,
 } from '../../../contract/operate/haVerbs.ts';
-import type { NodeVerb, NodeVerbOptions } from '../../../contract/operate/nodeVerbs.ts';
-import type { VerbName } from '../../../contract/operate/verbs.ts';
+import type { NodeOperation, NodeOperationOptions } from '../../../contract/operate/nodeVerbs.ts';
+import type { OperationName } from '../../../contract/operate/verbs.ts';
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
-import { guestVerb } from './guestVerb.ts';
+import { guestOperation } from './guestVerb.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { OperatedSection } from './operatedHaSection.ts';
 import type { OperatedHaStack } from './operatedHaStack.ts';
 import type { OperatedNode } from './operatedNode.ts';
 import type { OperatedResource } from './operatedResource.ts';
 import type { Subject } from './subject.ts';
-import type { Verb } from './verb.ts';
+import type { Operation } from './verb.ts';
 import { backup } from './verbs/backup.ts';
 import { clone } from './verbs/clone.ts';
 import {
@@ -37,7 +37,7 @@ import {
   removeFromHa,
   setHaState,
 } from './verbs/haResource.ts';
-import { groupVerbs, ruleVerbs } from './verbs/haSections.ts';
+import { groupOperations, ruleOperations } from './verbs/haSections.ts';
 import { armHa, disarmHa } from './verbs/haStack.ts';
 import { migrate } from './verbs/migrate.ts';
 import { moveDisk } from './verbs/moveDisk.ts';
@@ -49,7 +49,7 @@ import { deleteSnapshot, snapshot } from './verbs/snapshots.ts';
 /** Maps operation names to their implementations. */
 
 /** Guest operations with live checks. The others run exactly as declared. */
-const guestTable: { readonly [Name in GuestVerb]?: Verb<OperatedGuest, GuestVerbOptions<Name>> } = {
+const guestTable: { readonly [Name in GuestOperation]?: Operation<OperatedGuest, GuestOperationOptions<Name>> } = {
   start,
   resume,
   shutdown,
@@ -65,14 +65,14 @@ const guestTable: { readonly [Name in GuestVerb]?: Verb<OperatedGuest, GuestVerb
   move_disk: moveDisk,
 };
 
-const nodeTable: { readonly [Name in NodeVerb]: Verb<OperatedNode, NodeVerbOptions<Name>> } = {
+const nodeTable: { readonly [Name in NodeOperation]: Operation<OperatedNode, NodeOperationOptions<Name>> } = {
   reboot_node: rebootNode,
   shut_down_node: shutDownNode,
   wake_node: wakeNode,
 };
 
 const haResourceTable: {
-  readonly [Name in HaResourceVerb]: Verb<OperatedResource, HaResourceVerbOptions<Name>>;
+  readonly [Name in HaResourceOperation]: Operation<OperatedResource, HaResourceOperationOptions<Name>>;
 } = {
   add_to_ha: addToHa,
   remove_from_ha: removeFromHa,
@@ -82,28 +82,28 @@ const haResourceTable: {
   relocate_with_ha: relocateWithHa,
 };
 
-const haStackTable: { readonly [Name in HaStackVerb]: Verb<OperatedHaStack, HaStackVerbOptions<Name>> } = {
+const haStackTable: { readonly [Name in HaStackOperation]: Operation<OperatedHaStack, HaStackOperationOptions<Name>> } = {
   arm_ha: armHa,
   disarm_ha: disarmHa,
 };
 
 const haGroupTable: {
-  readonly [Name in HaGroupVerb]: Verb<OperatedSection<PveHaGroup>, HaGroupVerbOptions<Name>>;
+  readonly [Name in HaGroupOperation]: Operation<OperatedSection<PveHaGroup>, HaGroupOperationOptions<Name>>;
 } = {
-  create_ha_group: groupVerbs.create,
-  change_ha_group: groupVerbs.change,
-  delete_ha_group: groupVerbs.remove,
+  create_ha_group: groupOperations.create,
+  change_ha_group: groupOperations.change,
+  delete_ha_group: groupOperations.remove,
 };
 
 const haRuleTable: {
-  readonly [Name in HaRuleVerb]: Verb<OperatedSection<PveHaRule>, HaRuleVerbOptions<Name>>;
+  readonly [Name in HaRuleOperation]: Operation<OperatedSection<PveHaRule>, HaRuleOperationOptions<Name>>;
 } = {
-  create_ha_rule: ruleVerbs.create,
-  change_ha_rule: ruleVerbs.change,
-  delete_ha_rule: ruleVerbs.remove,
+  create_ha_rule: ruleOperations.create,
+  change_ha_rule: ruleOperations.change,
+  delete_ha_rule: ruleOperations.remove,
 };
 
-const otherVerbs = {
+const nodeAndHaOperations = {
   ...nodeTable,
   ...haResourceTable,
   ...haStackTable,
@@ -115,7 +115,7 @@ const otherVerbs = {
  * Returns the operation with this name. The cast is safe, because an operation reads its own subject and its options
  * were parsed with its own schema.
  */
-export function verbOf(name: VerbName): Verb<Subject, unknown> {
-  const verb = isGuestVerb(name) ? (guestTable[name] ?? guestVerb(declarationOf(name))) : otherVerbs[name];
-  return verb as unknown as Verb<Subject, unknown>;
+export function operationByName(name: OperationName): Operation<Subject, unknown> {
+  const operation = isGuestOperation(name) ? (guestTable[name] ?? guestOperation(declarationOf(name))) : nodeAndHaOperations[name];
+  return operation as unknown as Operation<Subject, unknown>;
 }

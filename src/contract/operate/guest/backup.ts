@@ -1,8 +1,8 @@
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Backs up a guest with vzdump. */
-export const backup = guestVerb({
+export const backup = declareGuestOperation({
   title: 'Back Up Now',
   doing: guestOperationMessages.backupProgress(),
   icon: 'archive',

@@ -1,8 +1,8 @@
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Clones a guest or template to the next free VMID. */
-export const clone = guestVerb({
+export const clone = declareGuestOperation({
   title: 'Clone',
   doing: guestOperationMessages.cloneProgress(),
   icon: 'copy',

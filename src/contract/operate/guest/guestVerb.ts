@@ -1,4 +1,4 @@
-import type { OptionsOf, VerbTakes } from '../verbOption.ts';
+import type { OptionsOf, OptionDeclarations } from '../verbOption.ts';
 
 /** Types for declaring an operation on a guest. */
 
@@ -38,8 +38,8 @@ export interface GuestCall<Takes, Parameter extends string> {
  * menus, buttons and the allowlist of Proxmox calls are derived from it. Checks that need the live cluster are in
  * `aggregator/changes/operations`.
  */
-export interface GuestVerbDeclaration<
-  Takes extends VerbTakes = VerbTakes,
+export interface GuestOperationDeclaration<
+  Takes extends OptionDeclarations = OptionDeclarations,
   Parameter extends string = string,
 > {
   /** Title of the command and button, such as "Shut Down". */
@@ -101,8 +101,8 @@ export interface GuestVerbDeclaration<
 export const guestPermission = 'operate_guests';
 
 /** Declares a guest operation and infers the types of its options. */
-export function guestVerb<const Takes extends VerbTakes, const Parameter extends string = never>(
-  declaration: GuestVerbDeclaration<Takes, Parameter>,
-): GuestVerbDeclaration<Takes, Parameter> {
+export function declareGuestOperation<const Takes extends OptionDeclarations, const Parameter extends string = never>(
+  declaration: GuestOperationDeclaration<Takes, Parameter>,
+): GuestOperationDeclaration<Takes, Parameter> {
   return declaration;
 }

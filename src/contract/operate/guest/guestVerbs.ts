@@ -1,7 +1,7 @@
 import type { OptionsOf } from '../verbOption.ts';
 import { backup } from './backup.ts';
 import { clone } from './clone.ts';
-import type { GuestVerbDeclaration } from './guestVerb.ts';
+import type { GuestOperationDeclaration } from './guestVerb.ts';
 import { migrate } from './migrate.ts';
 import { moveDisk } from './moveDisk.ts';
 import { reboot, reset, resume, shutdown, start, stop, suspend } from './power.ts';
@@ -9,7 +9,7 @@ import { revert } from './revert.ts';
 import { deleteSnapshot, snapshot } from './snapshots.ts';
 
 /** All guest operations, keyed by their name in requests, in button order. */
-export const guestVerbs = {
+export const guestOperations = {
   start,
   resume,
   shutdown,
@@ -24,19 +24,19 @@ export const guestVerbs = {
   backup,
   clone,
   move_disk: moveDisk,
-} as const satisfies Readonly<Record<string, GuestVerbDeclaration>>;
+} as const satisfies Readonly<Record<string, GuestOperationDeclaration>>;
 
-export type GuestVerb = keyof typeof guestVerbs;
+export type GuestOperation = keyof typeof guestOperations;
 
-export type GuestVerbOptions<Verb extends GuestVerb> = OptionsOf<(typeof guestVerbs)[Verb]['takes']>;
+export type GuestOperationOptions<Name extends GuestOperation> = OptionsOf<(typeof guestOperations)[Name]['takes']>;
 
-export const guestVerbNames = Object.keys(guestVerbs) as readonly GuestVerb[];
+export const guestOperationNames = Object.keys(guestOperations) as readonly GuestOperation[];
 
-export function isGuestVerb(verb: string): verb is GuestVerb {
-  return Object.hasOwn(guestVerbs, verb);
+export function isGuestOperation(operation: string): operation is GuestOperation {
+  return Object.hasOwn(guestOperations, operation);
 }
 
 /** Returns the declaration of an operation whose name is known only at run time. */
-export function declarationOf(verb: GuestVerb): GuestVerbDeclaration {
-  return guestVerbs[verb];
+export function declarationOf(operation: GuestOperation): GuestOperationDeclaration {
+  return guestOperations[operation];
 }

@@ -1,6 +1,6 @@
 import type { TextOption } from '../verbOption.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** The option that names the target node of a migration. */
 export const targetNode = {
@@ -14,7 +14,7 @@ export const targetNode = {
 } as const satisfies TextOption;
 
 /** Migrates a guest to another node. VMs keep running; containers are restarted. */
-export const migrate = guestVerb({
+export const migrate = declareGuestOperation({
   title: 'Migrate',
   doing: guestOperationMessages.migrateProgress(),
   icon: 'arrow-swap',

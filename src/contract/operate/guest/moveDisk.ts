@@ -1,8 +1,8 @@
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Moves a disk to another storage on the same node. VMs keep running during the move. */
-export const moveDisk = guestVerb({
+export const moveDisk = declareGuestOperation({
   title: 'Move Disk',
   doing: guestOperationMessages.moveDiskProgress(),
   icon: 'move',

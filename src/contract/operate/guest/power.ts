@@ -1,9 +1,9 @@
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Declarations of the operations that change the power state of a guest. */
 
-export const start = guestVerb({
+export const start = declareGuestOperation({
   title: 'Start',
   doing: guestOperationMessages.startProgress(),
   icon: 'play',
@@ -21,7 +21,7 @@ export const start = guestVerb({
   call: { path: '{guest}/status/start', tasks: ['qmstart', 'vzstart', 'hastart'] },
 });
 
-export const resume = guestVerb({
+export const resume = declareGuestOperation({
   title: 'Resume',
   doing: guestOperationMessages.resumeProgress(),
   icon: 'debug-continue',
@@ -39,7 +39,7 @@ export const resume = guestVerb({
 });
 
 /** Asks the guest OS to shut down. */
-export const shutdown = guestVerb({
+export const shutdown = declareGuestOperation({
   title: 'Shut Down',
   doing: guestOperationMessages.shutdownProgress(),
   icon: 'debug-stop',
@@ -61,7 +61,7 @@ export const shutdown = guestVerb({
   },
 });
 
-export const reboot = guestVerb({
+export const reboot = declareGuestOperation({
   title: 'Reboot',
   doing: guestOperationMessages.rebootProgress(),
   icon: 'debug-restart',
@@ -78,7 +78,7 @@ export const reboot = guestVerb({
 });
 
 /** Powers the guest off without a shutdown. */
-export const stop = guestVerb({
+export const stop = declareGuestOperation({
   title: 'Stop',
   doing: guestOperationMessages.stopProgress(),
   icon: 'circle-slash',
@@ -101,7 +101,7 @@ export const stop = guestVerb({
 });
 
 /** Pauses a VM and keeps its state in RAM. */
-export const suspend = guestVerb({
+export const suspend = declareGuestOperation({
   title: 'Pause',
   doing: guestOperationMessages.pauseProgress(),
   icon: 'debug-pause',
@@ -120,7 +120,7 @@ export const suspend = guestVerb({
 });
 
 /** Performs a hard reset of a VM. */
-export const reset = guestVerb({
+export const reset = declareGuestOperation({
   title: 'Reset',
   doing: guestOperationMessages.resetProgress(),
   icon: 'refresh',

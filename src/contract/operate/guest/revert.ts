@@ -1,8 +1,8 @@
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Discards pending changes, which Proxmox could not apply to a running guest and would apply at its next start. */
-export const revert = guestVerb({
+export const revert = declareGuestOperation({
   title: 'Revert Pending Changes',
   doing: guestOperationMessages.revertProgress(),
   icon: 'discard',

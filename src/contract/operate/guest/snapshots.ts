@@ -1,6 +1,6 @@
 import type { TextOption } from '../verbOption.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
-import { guestVerb } from './guestVerb.ts';
+import { declareGuestOperation } from './guestVerb.ts';
 
 /** Declarations of the operations that create and delete snapshots. */
 
@@ -14,7 +14,7 @@ const snapshotName = {
   },
 } as const satisfies TextOption;
 
-export const snapshot = guestVerb({
+export const snapshot = declareGuestOperation({
   title: 'Take Snapshot',
   doing: guestOperationMessages.snapshotProgress(),
   icon: 'device-camera',
@@ -55,7 +55,7 @@ export const snapshot = guestVerb({
   lock: 'snapshot',
 });
 
-export const deleteSnapshot = guestVerb({
+export const deleteSnapshot = declareGuestOperation({
   title: 'Delete Snapshot',
   doing: guestOperationMessages.deleteSnapshotProgress(),
   icon: 'trash',

@@ -20,7 +20,7 @@ const addressSchema = z.object({
 });
 
 /** An action that a user can take on an approval request. */
-export type Verb = 'approve' | 'reject' | 'execute';
+export type Decision = 'approve' | 'reject' | 'execute';
 
 const notPermittedMessages = {
   approve: approvalCommandMessages.cannotApprove,
@@ -40,13 +40,13 @@ export interface Chosen {
 }
 
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
-export async function readChosen(views: WriteViews, address: DeletionAddress, verb: Verb): Promise<Chosen> {
+export async function readChosen(views: WriteViews, address: DeletionAddress, decision: Decision): Promise<Chosen> {
   const read = await callRequestServer(views, address, (intent) => intent.deletionRequest(address.requestId));
   const request = asShown(views.services.model, address.connectionId, read);
-  const allowance = allowanceOf(request, verb);
+  const allowance = allowanceOf(request, decision);
   if (allowance?.allowed !== true)
     throw new OperatorError(
-      notPermittedMessages[verb]({
+      notPermittedMessages[decision]({
         guest: guestLabel(request),
         reason: allowance?.message ?? approvalCommandMessages.permissionUnknown(),
       }),
@@ -86,13 +86,13 @@ export async function send(
 export async function chooseAddress(
   views: WriteViews,
   argument: unknown,
-  verb: Verb | null,
+  decision: Decision | null,
 ): Promise<DeletionAddress | undefined> {
   const given = addressOf(argument);
   if (given !== null) return given;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
-      .filter((request) => verb === null || allowanceOf(request, verb)?.allowed === true)
+      .filter((request) => decision === null || allowanceOf(request, decision)?.allowed === true)
       .map((request) => ({
         label: guestLabel(request),
         description: `${connectionName} · ${wordsOf(request).name()} · ${deletionState(request).label}`,
@@ -101,7 +101,7 @@ export async function chooseAddress(
   );
   if (items.length === 0)
     throw new OperatorError(
-      verb === null ? approvalCommandMessages.noRequests() : noCandidateMessages[verb](),
+      decision === null ? approvalCommandMessages.noRequests() : noCandidateMessages[decision](),
     );
   return (await chooseOne(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
 }

@@ -143,17 +143,17 @@ async function choose(
   views: WriteViews,
   argument: unknown,
   all: unknown,
-  verb: 'approve' | 'execute',
+  decision: 'approve' | 'execute',
 ): Promise<Chosen | undefined> {
   if (selectedAddresses(all).length > 1)
     throw new OperatorError(
-      verb === 'approve'
+      decision === 'approve'
         ? approvalCommandMessages.approveOneAtATime()
         : approvalCommandMessages.executeOneAtATime(),
     );
-  const address = await chooseAddress(views, argument, verb);
+  const address = await chooseAddress(views, argument, decision);
   if (address === undefined) return undefined;
-  const chosen = await readChosen(views, address, verb);
+  const chosen = await readChosen(views, address, decision);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callRequestServer(views, address, (intent) => intent.compareDeletion(address.requestId));
   const blocker = approvalBlocker(chosen.request, comparison);

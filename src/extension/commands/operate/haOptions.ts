@@ -2,11 +2,11 @@ import type * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
-import type { HaResourceVerb } from '../../../contract/operate/haVerbNames.ts';
-import { type HaResourceVerbOptions, haWishes } from '../../../contract/operate/haVerbs.ts';
+import type { HaResourceOperation } from '../../../contract/operate/haVerbNames.ts';
+import { type HaResourceOperationOptions, haWishes } from '../../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { groupWords } from '../../../domain/states/placementStates.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { resourceFor, wishWords } from '../../../ui/operations/haMeaning.ts';
 import { promptForText } from '../../messages.ts';
@@ -18,8 +18,8 @@ import { type OptionsPrompt, createOptionsPrompt } from './verbOptions.ts';
 
 /** Prompts for the options of operations on HA resources. */
 
-type HaOptionPrompts = { readonly [Verb in HaResourceVerb]?: OptionsPrompt<HaResourceVerbOptions<Verb>> };
-type Settings = HaResourceVerbOptions<'change_ha_resource'>;
+type HaOptionPrompts = { readonly [Name in HaResourceOperation]?: OptionsPrompt<HaResourceOperationOptions<Name>> };
+type Settings = HaResourceOperationOptions<'change_ha_resource'>;
 
 interface SettingPick extends vscode.QuickPickItem {
   readonly key: keyof Settings;
@@ -109,8 +109,8 @@ export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionP
 }
 
 /** HA can move a guest to the same nodes as a regular migration, so this reuses that prompt. */
-function createTargetPrompt(verb: 'migrate_with_ha' | 'relocate_with_ha'): OptionsPrompt<{ readonly target: string }> {
-  const prompt = createOptionsPrompt('migrate', verbWords[verb].title);
+function createTargetPrompt(operation: 'migrate_with_ha' | 'relocate_with_ha'): OptionsPrompt<{ readonly target: string }> {
+  const prompt = createOptionsPrompt('migrate', operationLabels[operation].title);
   return async (active, guests) => {
     const options = await prompt(active, guests);
     return options === undefined ? undefined : { target: String(options.target) };

@@ -2,13 +2,13 @@ import { systemClock } from '../../../base/clock.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { haMeaning, moveStops } from '../../../ui/operations/haMeaning.ts';
 import { missingGuest } from '../../../ui/operations/missingGuest.ts';
 import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
-import { type GuestRowVerb, inapplicableReason, isHaVerb } from '../../../ui/operations/operateGate.ts';
+import { type GuestRowOperation, inapplicableReason, isHaOperation } from '../../../ui/operations/operateGate.ts';
 import { inRunOrder } from '../../../ui/operations/runOrder.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
@@ -25,7 +25,7 @@ import { type UntypedOptionsPrompt, createOptionsPrompt } from './verbOptions.ts
 /** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
 export async function operateGuests(
   views: WriteViews,
-  verb: GuestRowVerb,
+  verb: GuestRowOperation,
   guestIds: readonly string[],
 ): Promise<void> {
   const { model } = views.services;
@@ -41,7 +41,7 @@ export async function operateGuests(
     if (why !== null)
       rejections.push(
         operationCommandMessages.notPossibleFor({
-          operation: verbWords[verb].title,
+          operation: operationLabels[verb].title,
           guest: changeLabel(guest),
           reason: why,
         }),
@@ -68,7 +68,7 @@ export async function operateGuests(
 
 async function operateCluster(
   views: WriteViews,
-  verb: GuestRowVerb,
+  verb: GuestRowOperation,
   clusterId: string,
   guests: readonly Guest[],
 ): Promise<void> {
@@ -76,17 +76,17 @@ async function operateCluster(
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return;
   const name = clusterDisplayName(model, entry);
-  const isHa = isHaVerb(verb);
+  const isHa = isHaOperation(verb);
   const access = await accessCluster(
     views,
     clusterId,
-    verbWords[verb].title,
+    operationLabels[verb].title,
     isHa ? 'manage_ha' : 'operate_guests',
   );
   const [only, ...others] = guests;
   if (access === null || only === undefined) return;
   const { active, connection, cluster } = access;
-  const { title } = verbWords[verb];
+  const { title } = operationLabels[verb];
   const subjects = guests.map(({ vmid, name }) => ({ verb, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa ? haOptionPrompts(model, clusterId)[verb] : createOptionsPrompt(verb);
   if (prompt !== undefined) await requirePossible(access, title, subjects);
@@ -109,10 +109,10 @@ async function operateCluster(
     connection,
     cluster,
     steps,
-    doing: verbWords[verb].doing,
+    doing: operationLabels[verb].doing,
     whom:
       guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
-    isCancellable: guests.length > 1 || verbWords[verb].isCancellable === true,
+    isCancellable: guests.length > 1 || operationLabels[verb].isCancellable === true,
   };
   await followOperation(views, {
     ...operation,

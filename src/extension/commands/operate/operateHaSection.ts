@@ -1,10 +1,10 @@
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
-import type { HaGroupVerb, HaRuleVerb } from '../../../contract/operate/haConfigVerbs.ts';
+import type { HaGroupOperation, HaRuleOperation } from '../../../contract/operate/haConfigVerbs.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { type HaChange, outlookOf } from '../../../ui/operations/haOutlook.ts';
 import {
   draftOfGroup,
@@ -54,12 +54,12 @@ interface Section {
 /** Creates, changes or deletes an HA rule after showing its predicted effect. */
 export async function operateHaRule(
   views: WriteViews,
-  verb: HaRuleVerb,
+  verb: HaRuleOperation,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
   const { model } = views.services;
-  const clusterId = await chooseCluster(views, argument, verbWords[verb].title);
+  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'groups') throw new OperatorError(haCommandMessages.rulesUnsupported());
@@ -158,9 +158,9 @@ async function changedRule(
 }
 
 /** Creates, changes or deletes an HA group after showing its predicted effect. */
-export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argument: unknown): Promise<void> {
+export async function operateHaGroup(views: WriteViews, verb: HaGroupOperation, argument: unknown): Promise<void> {
   const { model } = views.services;
-  const clusterId = await chooseCluster(views, argument, verbWords[verb].title);
+  const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'rules') throw new OperatorError(haCommandMessages.groupsUnsupported());
@@ -204,9 +204,9 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
 async function mayChange(
   views: WriteViews,
   clusterId: string,
-  verb: HaRuleVerb | HaGroupVerb,
+  verb: HaRuleOperation | HaGroupOperation,
 ): Promise<boolean> {
-  const { title } = verbWords[verb];
+  const { title } = operationLabels[verb];
   const access = await accessCluster(views, clusterId, title, 'manage_ha');
   if (access !== null) await requirePossible(access, title, [{ verb, name: 'unnamed' }]);
   return access !== null;
@@ -252,11 +252,11 @@ async function changedGroup(
 async function sendSection(
   views: WriteViews,
   clusterId: string,
-  verb: HaRuleVerb | HaGroupVerb,
+  verb: HaRuleOperation | HaGroupOperation,
   { name, options, change }: Section,
 ): Promise<void> {
   const { model } = views.services;
-  const { title, doing } = verbWords[verb];
+  const { title, doing } = operationLabels[verb];
   const access = await accessCluster(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;

@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
-import type { HaStackVerb } from '../../../contract/operate/haVerbs.ts';
+import type { HaStackOperation } from '../../../contract/operate/haVerbs.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { disarmLines, disarmModes } from '../../../ui/operations/haMeaning.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
@@ -35,8 +35,8 @@ export async function chooseCluster(
 }
 
 /** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
-export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argument: unknown): Promise<void> {
-  const { title, doing } = verbWords[verb];
+export async function operateHaStack(views: WriteViews, verb: HaStackOperation, argument: unknown): Promise<void> {
+  const { title, doing } = operationLabels[verb];
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, title);
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
-import type { NodeVerb } from '../../../contract/operate/nodeVerbs.ts';
+import type { NodeOperation } from '../../../contract/operate/nodeVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { drainLines, drainSteps, leftoverLines, undecidedSteps } from '../../../ui/operations/drainWords.ts';
@@ -35,7 +35,7 @@ export async function chooseNode(
   argument: unknown,
   question: string,
   title: string,
-  operation: NodeVerb | 'drain' = 'drain',
+  operation: NodeOperation | 'drain' = 'drain',
 ) {
   const { model } = views.services;
   const called = knownRecordId(model, argument) ?? '';
@@ -55,11 +55,11 @@ export async function chooseNode(
  */
 export async function operateNode(
   views: WriteViews,
-  verb: NodeVerb,
+  verb: NodeOperation,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
-  const { title, doing, stops } = verbWords[verb];
+  const { title, doing, stops } = operationLabels[verb];
   const { model } = views.services;
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);

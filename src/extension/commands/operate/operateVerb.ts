@@ -1,11 +1,11 @@
 import { formatBytes } from '../../../base/format.ts';
-import { declarationOf, type GuestVerb, isGuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
-import { haGroupVerbs, haRuleVerbs } from '../../../contract/operate/haConfigVerbs.ts';
-import { haStackVerbs } from '../../../contract/operate/haVerbs.ts';
-import { nodeVerbs } from '../../../contract/operate/nodeVerbs.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
+import { declarationOf, type GuestOperation, isGuestOperation } from '../../../contract/operate/guest/guestVerbs.ts';
+import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigVerbs.ts';
+import { haStackOperations } from '../../../contract/operate/haVerbs.ts';
+import { nodeOperations } from '../../../contract/operate/nodeVerbs.ts';
+import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { isHaVerb } from '../../../ui/operations/operateGate.ts';
+import { isHaOperation } from '../../../ui/operations/operateGate.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
@@ -13,35 +13,35 @@ import { chooseGuests } from '../chooseGuests.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
-export async function operateVerb(
+export async function runOperationCommand(
   views: WriteViews,
-  verb: string,
+  operation: string,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
-  if (isGuestVerb(verb) || isHaVerb(verb)) {
-    const question = operationCommandMessages.selectGuest({ operation: verbWords[verb].title });
-    const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, verb);
-    const meant = isGuestVerb(verb) ? await meantFor(views.services, verb, ids) : ids;
-    if (meant.length > 0) await (await import('./operateGuests.ts')).operateGuests(views, verb, meant);
-  } else if (isOf(nodeVerbs, verb)) {
-    await (await import('./operateNode.ts')).operateNode(views, verb, argument, all);
-  } else if (isOf(haStackVerbs, verb)) {
-    await (await import('./operateHaStack.ts')).operateHaStack(views, verb, argument);
-  } else if (isOf(haRuleVerbs, verb)) {
-    await (await import('./operateHaSection.ts')).operateHaRule(views, verb, argument, all);
-  } else if (isOf(haGroupVerbs, verb)) {
-    await (await import('./operateHaSection.ts')).operateHaGroup(views, verb, argument);
+  if (isGuestOperation(operation) || isHaOperation(operation)) {
+    const question = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
+    const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, operation);
+    const meant = isGuestOperation(operation) ? await meantFor(views.services, operation, ids) : ids;
+    if (meant.length > 0) await (await import('./operateGuests.ts')).operateGuests(views, operation, meant);
+  } else if (isOf(nodeOperations, operation)) {
+    await (await import('./operateNode.ts')).operateNode(views, operation, argument, all);
+  } else if (isOf(haStackOperations, operation)) {
+    await (await import('./operateHaStack.ts')).operateHaStack(views, operation, argument);
+  } else if (isOf(haRuleOperations, operation)) {
+    await (await import('./operateHaSection.ts')).operateHaRule(views, operation, argument, all);
+  } else if (isOf(haGroupOperations, operation)) {
+    await (await import('./operateHaSection.ts')).operateHaGroup(views, operation, argument);
   }
 }
 
 /** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */
 async function meantFor(
   { model }: Services,
-  verb: GuestVerb,
+  operation: GuestOperation,
   ids: readonly string[],
 ): Promise<readonly string[]> {
-  const { title, oneAtATime } = declarationOf(verb);
+  const { title, oneAtATime } = declarationOf(operation);
   if (ids.length < 2 || oneAtATime === undefined) return ids;
   const rows = ids.flatMap((id) => {
     const guest = model.guest(id);
@@ -58,6 +58,6 @@ async function meantFor(
   return chosen === undefined ? [] : [chosen.id];
 }
 
-function isOf<Verbs extends object>(verbs: Verbs, verb: string): verb is Extract<keyof Verbs, string> {
-  return Object.hasOwn(verbs, verb);
+function isOf<Definitions extends object>(definitions: Definitions, operation: string): operation is Extract<keyof Definitions, string> {
+  return Object.hasOwn(definitions, operation);
 }

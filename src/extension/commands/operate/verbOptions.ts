@@ -1,7 +1,7 @@
 import { systemClock } from '../../../base/clock.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
-import { declarationOf, type GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
-import { textFault, type VerbOption } from '../../../contract/operate/verbOption.ts';
+import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestVerbs.ts';
+import { textFault, type OptionDeclaration } from '../../../contract/operate/verbOption.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
@@ -22,8 +22,8 @@ export type OptionsPrompt<Options> = (
 export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown>>>;
 
 /** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
-export function createOptionsPrompt(verb: GuestVerb, title = declarationOf(verb).title): UntypedOptionsPrompt {
-  const { takes, suggested } = declarationOf(verb);
+export function createOptionsPrompt(operation: GuestOperation, title = declarationOf(operation).title): UntypedOptionsPrompt {
+  const { takes, suggested } = declarationOf(operation);
   return async (active, guests) => {
     const [first] = guests;
     const begun: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
@@ -33,7 +33,7 @@ export function createOptionsPrompt(verb: GuestVerb, title = declarationOf(verb)
       const value = await promptForOption(option, {
         title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
         begun: String(begun[name] ?? ''),
-        list: () => listed(active, first, { verb, option: name, given }),
+        list: () => listed(active, first, { operation, option: name, given }),
       });
       if (value === undefined) return undefined;
       given[name] = value;
@@ -50,7 +50,7 @@ interface Question {
   readonly list: () => Promise<readonly OptionRow[]>;
 }
 
-async function promptForOption(option: VerbOption, { title, begun, list }: Question): Promise<unknown> {
+async function promptForOption(option: OptionDeclaration, { title, begun, list }: Question): Promise<unknown> {
   const words = { title, placeHolder: option.means };
   switch (option.type) {
     case 'text': {
@@ -102,12 +102,12 @@ async function chooseListed(
 async function listed(
   { intent }: ActiveConnection,
   guest: Guest,
-  { verb, option, given }: { readonly verb: GuestVerb; readonly option: string; readonly given: object },
+  { operation, option, given }: { readonly operation: GuestOperation; readonly option: string; readonly given: object },
 ): Promise<readonly OptionRow[]> {
   const texts = Object.entries(given).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
-  const { obstacle, choices } = await intent.optionChoices(guest, verb, option, Object.fromEntries(texts));
+  const { obstacle, choices } = await intent.optionChoices(guest, operation, option, Object.fromEntries(texts));
   if (obstacle !== null) throw new OperatorError(`${changeLabel(guest)}: ${obstacle}`);
   return optionRows(choices);
 }

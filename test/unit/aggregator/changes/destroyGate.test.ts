@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sendRemoval } from '../../../../src/aggregator/changes/operations/sendRemoval.ts';
-import { sendVerb } from '../../../../src/aggregator/changes/operations/sendVerb.ts';
+import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendVerb.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
-import type { GuestVerbDeclaration } from '../../../../src/contract/operate/guest/guestVerb.ts';
-import { guestVerbs } from '../../../../src/contract/operate/guest/guestVerbs.ts';
+import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestVerb.ts';
+import { guestOperations } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import { PveClient, type PveEndpoint, sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
@@ -45,7 +45,7 @@ describe('the ability to destroy a guest', () => {
   });
 
   it('is not among the calls that guest operations may send', () => {
-    const calls = Object.values(guestVerbs).map(({ call }: GuestVerbDeclaration) => {
+    const calls = Object.values(guestOperations).map(({ call }: GuestOperationDeclaration) => {
       const { path, parameters = [], isRemoval } = call;
       const paths = typeof path === 'string' ? path : Object.values(path).join(' ');
       return [isRemoval === true ? 'removes' : '', paths, ...parameters].join(' ').trim();
@@ -59,7 +59,7 @@ describe('the ability to destroy a guest', () => {
       // Deletes the source disk after copying it.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
       '{guest}/snapshot snapname description vmstate',
-      ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map((verb) => `{guest}/status/${verb}`),
+      ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map((operation) => `{guest}/status/${operation}`),
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
       '{node}/vzdump vmid storage mode remove protected',
@@ -71,7 +71,7 @@ describe('the ability to destroy a guest', () => {
       ['/nodes/pve1/qemu/105/snapshot/a/rollback', {}],
       ['/nodes/pve1/qemu/105/clone/../config', {}],
     ] as const)
-      assert.throws(() => sendVerb(cluster, { path, params }), /not on the allowlist/, path);
+      assert.throws(() => sendOperationCall(cluster, { path, params }), /not on the allowlist/, path);
   });
 
   it('is not available through the DELETE requests of operations', () => {

@@ -17,14 +17,14 @@ describe('a drain plan', () => {
     }
     return cluster;
   };
-  const verbs = (plan: Awaited<ReturnType<typeof planDrain>>) =>
-    plan?.steps.map(({ vmid, verb, target }) => [vmid, verb, target]);
+  const operations = (plan: Awaited<ReturnType<typeof planDrain>>) =>
+    plan?.steps.map(({ vmid, verb: operation, target }) => [vmid, operation, target]);
 
   it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });
     const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
-    assert.deepEqual(verbs(plan), [
+    assert.deepEqual(operations(plan), [
       [105, 'maintenance', null],
       [106, 'migrate', 'pve2'],
       [107, 'shutdown', null],
@@ -89,14 +89,14 @@ describe('a drain plan', () => {
     assert.equal(requested(), 1);
     cluster.set(path, free);
     await clock.advance(1_000);
-    assert.equal(verbs(await once)?.find(([vmid]) => vmid === 107)?.[1], 'migrate');
+    assert.equal(operations(await once)?.find(([vmid]) => vmid === 107)?.[1], 'migrate');
 
     cluster.set(path, silent);
     const before = requested();
     const never = planDrain(cluster.api, 'pve1', clock);
     await clock.advance(60_000);
     const plan = await never;
-    assert.deepEqual(verbs(plan)?.at(-1), [107, 'undecided', null]);
+    assert.deepEqual(operations(plan)?.at(-1), [107, 'undecided', null]);
     assert.match(plan?.steps.at(-1)?.reason ?? '', /no answer/);
     assert.equal(requested() - before, 3);
   });

@@ -10,8 +10,8 @@ import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 import { runKilledScenario, Mortal, startProcess, type World } from './mortalProcess.ts';
 
 const steps = [
-  { verb: 'start', vmid: 105 },
-  { verb: 'shutdown', vmid: 106 },
+  { operation: 'start', vmid: 105 },
+  { operation: 'shutdown', vmid: 106 },
 ] as const;
 const wanted = { 105: 'running', 106: 'stopped' } as const;
 
@@ -69,16 +69,16 @@ describe('a process that is killed during guest operations', () => {
           `${where}: an audit log entry is still open`,
         );
         const rows = cluster.answers.get('/cluster/resources') as { vmid?: number; status?: string }[];
-        for (const { vmid, verb } of steps) {
+        for (const { vmid, operation } of steps) {
           const sent = cluster.writes.filter(({ path }) => path.includes(`/qemu/${vmid}/`)).length;
-          assert.ok(sent <= 1, `${where}: ${verb} was sent ${sent} times`);
+          assert.ok(sent <= 1, `${where}: ${operation} was sent ${sent} times`);
           const item = run?.items.find((one) => one.vmid === vmid);
           if (item === undefined) {
-            assert.equal(sent, 0, `${where}: there is no run, and ${verb} was sent`);
+            assert.equal(sent, 0, `${where}: there is no run, and ${operation} was sent`);
             continue;
           }
-          const end = `${where}: ${verb} ended ${item.status}, ${item.message}`;
-          ends.add(`${verb} ${item.status}`);
+          const end = `${where}: ${operation} ended ${item.status}, ${item.message}`;
+          ends.add(`${operation} ${item.status}`);
           assert.notEqual(item.ended_at_ms, null, end);
           const isSo = rows.find((row) => row.vmid === vmid)?.status === wanted[vmid];
           assert.equal(isSo, sent === 1, end);

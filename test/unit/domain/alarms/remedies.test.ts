@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
+import { guestOperationNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
@@ -28,7 +28,7 @@ describe('actions of a guest alarm', () => {
         .flatMap(({ actions }) => actions)
         .flatMap(({ action }) => (action.kind === 'operate' ? action.verb : []));
       assert.deepEqual(offered, [mends]);
-      const verb = guestVerbNames.find((one) => one === mends);
+      const verb = guestOperationNames.find((one) => one === mends);
       assert.ok(verb);
       assert.equal(inapplicableReason(verb, guest), null);
       bench.close();

@@ -5,7 +5,7 @@ import {
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import { verbButton } from '../../../../src/domain/text/verbButton.ts';
+import { operationButton } from '../../../../src/domain/text/verbButton.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
 import {
@@ -291,7 +291,7 @@ describe('the page of an approval request', () => {
 
   it('offers to shut down a running guest before it is destroyed', () => {
     const offers = (fields: Partial<DeletionFacts>) =>
-      verbButton('shutdown', []).label in decisions(page(fields));
+      operationButton('shutdown', []).label in decisions(page(fields));
     const runningGuest = 'guest:c.prod/105';
     assert.ok(offers({ runningGuest }));
     assert.ok(!offers({}));

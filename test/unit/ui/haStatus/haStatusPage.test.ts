@@ -455,7 +455,7 @@ describe('banners of the HA status page', () => {
       ['test'],
     ],
   ];
-  for (const [code, patterns, verbs] of cases) {
+  for (const [code, patterns, actions] of cases) {
     it(`shows the server error ${code}`, () => {
       const bench = openModel({ demo: buildFleet() });
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
@@ -465,7 +465,7 @@ describe('banners of the HA status page', () => {
       for (const pattern of patterns) assert.match(words(shown), pattern);
       assert.deepEqual(
         shown.buttons.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
-        verbs,
+        actions,
       );
     });
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { snapshot } from '../../../../src/contract/operate/guest/snapshots.ts';
 import { optionChoicesSchema } from '../../../../src/contract/operate/optionChoices.ts';
 import { textFault } from '../../../../src/contract/operate/verbOption.ts';
-import { verbOptionsSchema } from '../../../../src/contract/operate/verbs.ts';
+import { operationOptionsSchema } from '../../../../src/contract/operate/verbs.ts';
 import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
 import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
 
@@ -43,7 +43,7 @@ describe('several guests', () => {
 
 describe('the options of an operation', () => {
   it('are validated the same way by the form and the schema', () => {
-    const isTaken = (name: unknown) => verbOptionsSchema('snapshot').safeParse({ name }).success;
+    const isTaken = (name: unknown) => operationOptionsSchema('snapshot').safeParse({ name }).success;
     for (const name of ['before-upgrade', 'ab'])
       assert.deepEqual([textFault(snapshot.takes.name, name), isTaken(name)], [null, true], name);
     for (const name of ['a', 'current', '1st', 'two words', 'x'.repeat(41)]) {
@@ -55,14 +55,14 @@ describe('the options of an operation', () => {
   });
 
   it('reject unknown keys, invalid values and missing required values', () => {
-    const { error } = verbOptionsSchema('backup').safeParse({ storage: 'nas', mode: 'fast', force: 1 });
+    const { error } = operationOptionsSchema('backup').safeParse({ storage: 'nas', mode: 'fast', force: 1 });
     assert.deepEqual(error?.issues.map(({ code, path }) => [code, ...path]).sort(), [
       ['invalid_value', 'mode'],
       ['unrecognized_keys'],
     ]);
-    assert.equal(verbOptionsSchema('backup').safeParse({ storage: 'nas' }).success, true);
+    assert.equal(operationOptionsSchema('backup').safeParse({ storage: 'nas' }).success, true);
     for (const options of [{}, { storage: '' }, { storage: 'two\nlines' }, { storage: 7 }])
-      assert.equal(verbOptionsSchema('backup').safeParse(options).success, false, JSON.stringify(options));
-    assert.equal(verbOptionsSchema('start').safeParse({ target: 'pve1' }).success, false);
+      assert.equal(operationOptionsSchema('backup').safeParse(options).success, false, JSON.stringify(options));
+    assert.equal(operationOptionsSchema('start').safeParse({ target: 'pve1' }).success, false);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clockText } from '../../../../src/base/clockText.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
-import { haGroupVerbs, haRuleVerbs } from '../../../../src/contract/operate/haConfigVerbs.ts';
+import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigVerbs.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { haMeaning, rulesAfterRemoval } from '../../../../src/ui/operations/haMeaning.ts';
@@ -121,7 +121,7 @@ describe('drafts of HA rules and groups', () => {
     for (const rule of [buildRule('apart'), buildNodeRule('db', ['pve1', 'pve2'], ['vm:101'])]) {
       const draft = draftOfRule(rule);
       assert.ok(draft);
-      assert.deepEqual(haRuleVerbs.change_ha_rule.parse(ruleOptions(draft, 'd')).resources, rule.resources);
+      assert.deepEqual(haRuleOperations.change_ha_rule.parse(ruleOptions(draft, 'd')).resources, rule.resources);
       const { nodes: named, affinity, kind, disabled } = ruleOfDraft(draft, 'prod', rule.name);
       assert.deepEqual(
         { named, affinity, kind, disabled },
@@ -132,7 +132,7 @@ describe('drafts of HA rules and groups', () => {
     const draft = draftOfGroup(group);
     assert.ok(draft);
     assert.deepEqual(groupOfDraft(draft, 'prod', 'db'), group);
-    assert.equal(haGroupVerbs.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
+    assert.equal(haGroupOperations.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
   });
 
   it('are not created from unrecognized or incomplete records', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NodeVerb } from '../../../../src/contract/operate/nodeVerbs.ts';
+import type { NodeOperation } from '../../../../src/contract/operate/nodeVerbs.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { nodeOffLines } from '../../../../src/ui/operations/nodeOffWords.ts';
 import {
@@ -13,7 +13,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 describe('the confirmation for shutting down a node', () => {
-  const lines = (quorum: object, over: object = {}, verb: NodeVerb = 'shut_down_node') => {
+  const lines = (quorum: object, over: object = {}, verb: NodeOperation = 'shut_down_node') => {
     const idle = { lrm: buildLrm({ state: 'idle', watchdog: 'standby' }) };
     const { model } = openModel({
       c0: {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { guestSchema } from '../../../../src/contract/model/guest.ts';
-import { verbWords } from '../../../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../../../src/domain/text/verbWords.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
@@ -63,7 +63,7 @@ describe('the checks before an operation', () => {
     assert.equal(
       button?.title,
       haImpactMessages.confirmQuestion({
-        operation: verbWords.shutdown.title,
+        operation: operationLabels.shutdown.title,
         subject: vmLabel(105, 'db-01'),
         cluster: 'lab',
       }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
-import { verbWords } from '../../../../src/domain/text/verbWords.ts';
+import { operationLabels } from '../../../../src/domain/text/verbWords.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { operatedSentence, operateTitle } from '../../../../src/ui/changes/operateWords.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -20,7 +20,7 @@ const guest = (vmid: number, rest: object = {}) => ({
 });
 const node = (name: string) => ({ op: 'wake_node', node: name, name, message: 'Awake.' });
 
-const shutDown = verbWords.shutdown.title;
+const shutDown = operationLabels.shutdown.title;
 const wake = runStateMessages.wake();
 
 describe('a run of operations', () => {

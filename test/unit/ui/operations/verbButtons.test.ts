@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
-import type { VerbName } from '../../../../src/contract/operate/verbs.ts';
+import type { OperationName } from '../../../../src/contract/operate/verbs.ts';
 import type { ActionButton } from '../../../../src/contract/panels.ts';
-import { verbButton } from '../../../../src/domain/text/verbButton.ts';
-import { verbWords } from '../../../../src/domain/text/verbWords.ts';
+import { operationButton } from '../../../../src/domain/text/verbButton.ts';
+import { operationLabels } from '../../../../src/domain/text/verbWords.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
@@ -38,8 +38,8 @@ const all = ['operate_guests', 'operate_nodes', 'manage_ha'];
 /** Returns the label of each button, followed by the reason if it is disabled. */
 const reported = (buttons: readonly ActionButton[]) =>
   buttons.map(({ label, off }) => (off == null ? label : `${label}: ${off}`));
-const enabled = (...operations: VerbName[]) => operations.map((operation) => verbButton(operation, []).label);
-const disabled = (reason: string, ...operations: VerbName[]) =>
+const enabled = (...operations: OperationName[]) => operations.map((operation) => operationButton(operation, []).label);
+const disabled = (reason: string, ...operations: OperationName[]) =>
   enabled(...operations).map((label) => `${label}: ${reason}`);
 const hasStatus = (status: string) => availabilityMessages.guestStatus({ status });
 const locked = availabilityMessages.locked({ lock: 'backup' });
@@ -150,8 +150,8 @@ describe('the buttons of a guest', () => {
       model.setPermissions('demo', poller);
       return offSentences(model, rowId);
     };
-    const titles = (...operations: VerbName[]) =>
-      operations.map((operation) => verbWords[operation].title).join(', ');
+    const titles = (...operations: OperationName[]) =>
+      operations.map((operation) => operationLabels[operation].title).join(', ');
     assert.deepEqual(why('guest:demo.prod/101', snapshot()), []);
     const commands = titles(
       'start',

@@ -1,7 +1,7 @@
 import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { guestOperation, misfit } from '../guestVerb.ts';
 import { listStorages } from '../storageChoices.ts';
 
 /** The live checks of the backup operation. */
@@ -9,7 +9,7 @@ import { listStorages } from '../storageChoices.ts';
 /** The log of a backup begins with its command line. */
 const commandLines = 5;
 
-export const backup = guestVerb(declared, {
+export const backup = guestOperation(declared, {
   afterCancel: guestStepMessages.backupCanceled(),
 
   async identify(upids, _guest, { storage }, api) {

@@ -6,10 +6,10 @@ import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { isNumberFree } from '../../probe/guestNumber.ts';
 import { identifyCloneTask } from '../../tasks/cloneTask.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { guestOperation, misfit } from '../guestVerb.ts';
 
 /** The clone operation, with its live checks and its verification. */
-export const clone = guestVerb(declared, {
+export const clone = guestOperation(declared, {
   afterCancel: guestStepMessages.cloneCanceled(),
 
   async isSo({ node, kind }, { name }, api, sent) {

@@ -1,5 +1,5 @@
 import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
-import type { HaResourceVerbOptions } from '../../../../contract/operate/haVerbs.ts';
+import type { HaResourceOperationOptions } from '../../../../contract/operate/haVerbs.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
@@ -9,7 +9,7 @@ import { haStepMessages } from '../haStepMessages.ts';
 import { whyMoveFailed } from '../moveResult.ts';
 import { readOperatedGuest } from '../operatedGuest.ts';
 import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';
-import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
+import type { SentOperation, Operation, StepBlocker } from '../verb.ts';
 import { hasComment } from './haComment.ts';
 import { keepingSecrets } from './keepSecrets.ts';
 import { migrate } from './migrate.ts';
@@ -25,7 +25,7 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** What all operations on an HA resource have in common: the call only edits HA's configuration or queue. */
-const resourceVerb = {
+const resourceOperation = {
   on: haResources,
   taskTypes: [],
   isIdempotent: true,
@@ -50,13 +50,13 @@ async function isAsWished(resource: OperatedResource, api: ClusterApi): Promise<
   return wish === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
 
-function notManaged({ entry, vmid }: OperatedResource): VerbObstacle | null {
+function notManaged({ entry, vmid }: OperatedResource): StepBlocker | null {
   return entry === null
     ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
     : null;
 }
 
-type Settings = HaResourceVerbOptions<'change_ha_resource'>;
+type Settings = HaResourceOperationOptions<'change_ha_resource'>;
 
 /** Converts settings to Proxmox parameters. An empty group or comment is removed separately, with `delete`. */
 function settingsParams({ max_restart, max_relocate, group, failback, comment }: Settings): PveParams {
@@ -69,8 +69,8 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
   };
 }
 
-export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>> = {
-  ...resourceVerb,
+export const addToHa: Operation<OperatedResource, HaResourceOperationOptions<'add_to_ha'>> = {
+  ...resourceOperation,
   done: () => haStepMessages.added(),
   already: () => haStepMessages.alreadyManaged(),
   isNoted: ({ entry }) => entry !== null,
@@ -89,8 +89,8 @@ export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>>
   },
 };
 
-export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_from_ha'>> = {
-  ...resourceVerb,
+export const removeFromHa: Operation<OperatedResource, HaResourceOperationOptions<'remove_from_ha'>> = {
+  ...resourceOperation,
   done: () => haStepMessages.removed(),
   already: () => haStepMessages.notManaged(),
   isNoted: ({ entry }) => entry === null,
@@ -102,8 +102,8 @@ export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_
   call: ({ sid }) => ({ removes: `/cluster/ha/resources/${sid}` }),
 };
 
-export const setHaState: Verb<OperatedResource, HaResourceVerbOptions<'set_ha_state'>> = {
-  ...resourceVerb,
+export const setHaState: Operation<OperatedResource, HaResourceOperationOptions<'set_ha_state'>> = {
+  ...resourceOperation,
   done: ({ state }) => haStepMessages.stateSet({ state }),
   already: ({ state }) => haStepMessages.stateAlreadySet({ state }),
   isNoted: ({ entry }, { state }) => entry !== null && wishOf(entry) === state,
@@ -145,8 +145,8 @@ function hasSettings(
   );
 }
 
-export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets({
-  ...resourceVerb,
+export const changeHaResource: Operation<OperatedResource, Settings> = keepingSecrets({
+  ...resourceOperation,
   done: () => haStepMessages.settingsChanged(),
   already: () => haStepMessages.settingsUnchanged(),
   isNoted: hasSettings,
@@ -169,9 +169,9 @@ export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets
 
 function moveByHa(
   command: 'migrate' | 'relocate',
-): Verb<OperatedResource, HaResourceVerbOptions<'migrate_with_ha'>> {
+): Operation<OperatedResource, HaResourceOperationOptions<'migrate_with_ha'>> {
   return {
-    ...resourceVerb,
+    ...resourceOperation,
     done: ({ target }) => guestOperationMessages.migrated({ target }),
     already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
     // A second relocation would restart the guest again.

@@ -9,9 +9,9 @@ import type { PveParams } from '../../../../pve/pveClient.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { haGroups, haRules, type OperatedSection } from '../operatedHaSection.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
-import type { VerbObstacle } from '../verb.ts';
+import type { StepBlocker } from '../verb.ts';
 import { keepingSecrets } from './keepSecrets.ts';
-import { type SectionVerbs, sectionVerbs } from './sectionVerbs.ts';
+import { type SectionOperations, sectionOperations } from './sectionVerbs.ts';
 
 /** The operations on HA groups and rules. */
 
@@ -57,7 +57,7 @@ function strangers(
   { facts }: OperatedSection<unknown>,
   nodes: Nodes,
   resources: readonly string[] = [],
-): VerbObstacle | null {
+): StepBlocker | null {
   const node = nodes.find(({ name }) => !facts.nodes.some((known) => known.name === name));
   if (node !== undefined)
     return { code: 'node_unknown', message: operationStepMessages.noSuchNode({ node: node.name }) };
@@ -67,7 +67,7 @@ function strangers(
     : { code: 'not_ha_managed', message: haStepMessages.resourceNotManaged({ sid }) };
 }
 
-const groups: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
+const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations({
   word: 'group',
   on: haGroups,
   path: '/cluster/ha/groups',
@@ -94,7 +94,7 @@ const groups: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
   },
 });
 
-const rules: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
+const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
   word: 'rule',
   on: haRules,
   path: '/cluster/ha/rules',
@@ -130,5 +130,5 @@ const rules: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
   keeps: () => null,
 });
 
-export const groupVerbs: typeof groups = { ...groups, change: keepingSecrets(groups.change) };
-export const ruleVerbs: typeof rules = { ...rules, change: keepingSecrets(rules.change) };
+export const groupOperations: typeof groups = { ...groups, change: keepingSecrets(groups.change) };
+export const ruleOperations: typeof rules = { ...rules, change: keepingSecrets(rules.change) };

@@ -1,16 +1,16 @@
-import type { HaStackVerbOptions } from '../../../../contract/operate/haVerbs.ts';
+import type { HaStackOperationOptions } from '../../../../contract/operate/haVerbs.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { haStacks, type OperatedHaStack } from '../operatedHaStack.ts';
-import type { Verb, VerbObstacle } from '../verb.ts';
+import type { Operation, StepBlocker } from '../verb.ts';
 
 /** The operations that arm and disarm HA. */
 
-const notOffered: VerbObstacle = {
+const notOffered: StepBlocker = {
   code: 'not_offered',
   message: haStepMessages.disarmUnsupported(),
 };
 
-export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
+export const armHa: Operation<OperatedHaStack, HaStackOperationOptions<'arm_ha'>> = {
   on: haStacks,
   done: () => haStepMessages.armed(),
   already: () => haStepMessages.alreadyArmed(),
@@ -20,7 +20,7 @@ export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
-export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = {
+export const disarmHa: Operation<OperatedHaStack, HaStackOperationOptions<'disarm_ha'>> = {
   on: haStacks,
   done: ({ mode }) => haStepMessages.disarmed({ mode }),
   already: ({ mode }) => haStepMessages.alreadyDisarmed({ mode }),

@@ -1,6 +1,6 @@
 import { redactedTextRejection, restoreRedacted } from '../../../../base/freeText.ts';
 import type { Subject } from '../subject.ts';
-import type { Verb } from '../verb.ts';
+import type { Operation } from '../verb.ts';
 
 type Commented = Subject & { readonly entry: { readonly comment: string | null } | null };
 
@@ -12,7 +12,7 @@ type Commented = Subject & { readonly entry: { readonly comment: string | null }
 export function keepingSecrets<
   Of extends Commented,
   Options extends { readonly comment?: string | undefined },
->(verb: Verb<Of, Options>): Verb<Of, Options> {
+>(operation: Operation<Of, Options>): Operation<Of, Options> {
   const commentOf = ({ entry }: Of, { comment }: Options): string | null | undefined =>
     comment === undefined ? undefined : restoreRedacted(comment, entry?.comment);
   const restored = (subject: Of, options: Options): Options => ({
@@ -20,13 +20,13 @@ export function keepingSecrets<
     comment: commentOf(subject, options) ?? options.comment,
   });
   return {
-    ...verb,
-    isSo: (subject, options, ...rest) => verb.isSo(subject, restored(subject, options), ...rest),
+    ...operation,
+    isSo: (subject, options, ...rest) => operation.isSo(subject, restored(subject, options), ...rest),
     isNoted: (subject, options, ...rest) =>
-      verb.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
+      operation.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
     blocker: async (subject, options, ...rest) =>
-      (await verb.blocker(subject, options, ...rest)) ??
+      (await operation.blocker(subject, options, ...rest)) ??
       (commentOf(subject, options) === null ? redactedTextRejection : null),
-    call: (subject, options, ...rest) => verb.call(subject, restored(subject, options), ...rest),
+    call: (subject, options, ...rest) => operation.call(subject, restored(subject, options), ...rest),
   };
 }

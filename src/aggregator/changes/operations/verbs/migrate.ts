@@ -1,7 +1,7 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
-import { guestVerb, leftLocked, misfit } from '../guestVerb.ts';
+import { guestOperation, leftLocked, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState } from '../haProgress.ts';
 import { migrationCheckMessages } from '../migrationCheckMessages.ts';
 import { readMigration } from '../migrationTargets.ts';
@@ -9,7 +9,7 @@ import { afterFailedMove, isLeftOff, whyMoveFailed } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
-export const migrate = guestVerb(declared, {
+export const migrate = guestOperation(declared, {
   isIdempotent: true,
   afterCancel: migrationCheckMessages.canceled(),
 

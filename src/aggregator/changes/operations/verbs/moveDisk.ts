@@ -9,10 +9,10 @@ import { type ClusterApi, guestPath } from '../../intentCluster.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { guestOperation, misfit } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import { listStorages } from '../storageChoices.ts';
-import type { VerbObstacle } from '../verb.ts';
+import type { StepBlocker } from '../verb.ts';
 
 /** The operation that moves a disk to another storage. */
 
@@ -66,7 +66,7 @@ async function readUses(api: ClusterApi, guest: OperatedGuest): Promise<Readonly
 }
 
 /** Proxmox can only move the volumes of a stopped container. */
-function inUse({ kind, status, vmid }: OperatedGuest): VerbObstacle | null {
+function inUse({ kind, status, vmid }: OperatedGuest): StepBlocker | null {
   return kind === 'lxc' && status !== 'stopped'
     ? {
         code: 'guest_running',
@@ -109,7 +109,7 @@ async function isAttachedElsewhere(
   return isAttached;
 }
 
-export const moveDisk = guestVerb(declared, {
+export const moveDisk = guestOperation(declared, {
   isIdempotent: true,
   afterCancel: guestStepMessages.diskMoveCanceled(),
 

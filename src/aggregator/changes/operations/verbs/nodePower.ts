@@ -1,21 +1,21 @@
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import { nodes, type OperatedNode } from '../operatedNode.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
-import type { VerbCall } from '../sendVerb.ts';
-import type { Verb, VerbObstacle } from '../verb.ts';
+import type { OperationCall } from '../sendVerb.ts';
+import type { Operation, StepBlocker } from '../verb.ts';
 
 /** The operations that reboot, shut down and wake a node. */
 
-type Plain = Verb<OperatedNode, Readonly<Record<string, never>>>;
+type Plain = Operation<OperatedNode, Readonly<Record<string, never>>>;
 
 /** Generous, because a node shuts its guests down first and may test its memory when it boots. */
 const timeoutMs = 15 * 60_000;
 
-function call({ node }: OperatedNode, path: string, params: PveParams = {}): VerbCall {
+function call({ node }: OperatedNode, path: string, params: PveParams = {}): OperationCall {
   return { path: `/nodes/${encodeURIComponent(node)}/${path}`, params };
 }
 
-function offline({ node, isOnline }: OperatedNode): VerbObstacle | null {
+function offline({ node, isOnline }: OperatedNode): StepBlocker | null {
   return isOnline === true
     ? null
     : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };

@@ -9,11 +9,11 @@ import { readGuestConfig } from '../../probe/clusterProbe.ts';
 import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { guestOperation, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import { wishOf } from '../operatedResource.ts';
-import type { SentOperation, Verb } from '../verb.ts';
+import type { SentOperation, Operation } from '../verb.ts';
 
 /** The operations that change the power state of a guest, including guests managed by HA. */
 
@@ -57,7 +57,7 @@ const throughHa = {
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
   whyGivenUp: async (guest, _options, api, sent) =>
     whyHaGaveUp(guest, await readHaState(guest, api), api, sent),
-} as const satisfies Partial<Verb<OperatedGuest, unknown>>;
+} as const satisfies Partial<Operation<OperatedGuest, unknown>>;
 
 async function hasHaFinished(
   guest: OperatedGuest,
@@ -76,7 +76,7 @@ async function staysOff(guest: OperatedGuest, api: ClusterApi, sent: SentOperati
   return !/^(?:request_start|starting|started)/.test((await readHaState(guest, api)) ?? '');
 }
 
-export const start = guestVerb(declared.start, {
+export const start = guestOperation(declared.start, {
   ...throughHa,
   isSo: async (guest, _options, api, sent) =>
     runs(guest) &&
@@ -99,7 +99,7 @@ export const start = guestVerb(declared.start, {
   },
 });
 
-export const shutdown = guestVerb(declared.shutdown, {
+export const shutdown = guestOperation(declared.shutdown, {
   ...throughHa,
   isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
@@ -121,7 +121,7 @@ export const shutdown = guestVerb(declared.shutdown, {
   },
 });
 
-export const stop = guestVerb(declared.stop, {
+export const stop = guestOperation(declared.stop, {
   ...throughHa,
   isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
   blocker: (guest) => (isOff(guest) ? null : misfit(declared.stop, guest)),
@@ -130,7 +130,7 @@ export const stop = guestVerb(declared.stop, {
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
 
-export const reboot = guestVerb(declared.reboot, {
+export const reboot = guestOperation(declared.reboot, {
   wayOut: (guest) => (isOff(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isSo: (guest, _options, _api, sent) =>
     sent !== null && runs(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
@@ -143,9 +143,9 @@ export const reboot = guestVerb(declared.reboot, {
   },
 });
 
-export const suspend = guestVerb(declared.suspend, {
+export const suspend = guestOperation(declared.suspend, {
   isIdempotent: true,
   isSo: ({ status }) => status === 'paused',
 });
 
-export const resume = guestVerb(declared.resume, { isIdempotent: true, isSo: runs });
+export const resume = guestOperation(declared.resume, { isIdempotent: true, isSo: runs });

@@ -3,7 +3,7 @@ import { pendingKeys } from '../../../../pve/guestPending.ts';
 import { pendingSettings } from '../../../model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb } from '../guestVerb.ts';
+import { guestOperation } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import type { SentOperation } from '../verb.ts';
 
@@ -25,7 +25,7 @@ function revertDetail(key: string, current: string | null, pending: string | nul
     ? guestStepMessages.revertRemoval({ current })
     : guestStepMessages.revertChange({ current, pending });
 }
-export const revert = guestVerb(declared, {
+export const revert = guestOperation(declared, {
   async isSo(guest, { settings }, api, sent) {
     const waiting = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
     return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sent);

@@ -3,7 +3,7 @@ import type { PveParams } from '../../../../pve/pveClient.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import type { OperatedSection } from '../operatedHaSection.ts';
 import type { SubjectKind } from '../subject.ts';
-import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
+import type { SentOperation, Operation, StepBlocker } from '../verb.ts';
 import { hasComment } from './haComment.ts';
 
 /** The shared implementation of the create, change and delete operations for HA groups and rules. */
@@ -28,24 +28,24 @@ export interface SectionWords<Entry, Options extends Seen> {
   /** Returns the complete parameters. `entry` is the current section, whose dropped settings must be deleted by name. */
   params(options: Options, entry: Entry | null): PveParams;
   /** Returns why the options are invalid for this cluster. */
-  misfit(section: OperatedSection<Entry>, options: Options): VerbObstacle | null;
+  misfit(section: OperatedSection<Entry>, options: Options): StepBlocker | null;
   /** Returns why the section cannot be deleted. */
-  keeps(section: OperatedSection<Entry>): VerbObstacle | null;
+  keeps(section: OperatedSection<Entry>): StepBlocker | null;
 }
 
-export interface SectionVerbs<Entry, Options> {
-  readonly create: Verb<OperatedSection<Entry>, Options>;
-  readonly change: Verb<OperatedSection<Entry>, Options>;
-  readonly remove: Verb<OperatedSection<Entry>, Seen>;
+export interface SectionOperations<Entry, Options> {
+  readonly create: Operation<OperatedSection<Entry>, Options>;
+  readonly change: Operation<OperatedSection<Entry>, Options>;
+  readonly remove: Operation<OperatedSection<Entry>, Seen>;
 }
 
 /** Builds the create, change and delete operations for one type of HA section. */
-export function sectionVerbs<Entry extends Commented, Options extends Seen & Commented>(
+export function sectionOperations<Entry extends Commented, Options extends Seen & Commented>(
   words: SectionWords<Entry, Options>,
-): SectionVerbs<Entry, Options> {
+): SectionOperations<Entry, Options> {
   const { word, on, path } = words;
   type Section = OperatedSection<Entry>;
-  const closed = ({ name, isOffered }: Section): VerbObstacle | null => {
+  const closed = ({ name, isOffered }: Section): StepBlocker | null => {
     if (!isOffered) return { code: 'not_offered', message: words.notOffered };
     return haSectionName.safeParse(name).success
       ? null
@@ -55,7 +55,7 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
         };
   };
   // The user's preview was based on the whole file, so a change to any section counts.
-  const overtaken = ({ digest }: Section, seen: Seen): VerbObstacle | null =>
+  const overtaken = ({ digest }: Section, seen: Seen): StepBlocker | null =>
     seen.digest == null || seen.digest === digest
       ? null
       : {

@@ -3,13 +3,13 @@ import * as declared from '../../../../contract/operate/guest/snapshots.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { canDo } from '../../probe/guestState.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { guestOperation, misfit } from '../guestVerb.ts';
 
 /** The operations that create and delete snapshots. */
 
 const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
 
-export const snapshot = guestVerb(declared.snapshot, {
+export const snapshot = guestOperation(declared.snapshot, {
   // Before the call, a snapshot with this name is a conflict, not the result.
   isSo: async (guest, { name }, api, sent) =>
     sent !== null &&
@@ -41,7 +41,7 @@ export const snapshot = guestVerb(declared.snapshot, {
   },
 });
 
-export const deleteSnapshot = guestVerb(declared.deleteSnapshot, {
+export const deleteSnapshot = guestOperation(declared.deleteSnapshot, {
   isSo: async (guest, { name }, api) => !(await readSnapshots(api, guest)).some((one) => one.name === name),
   choices: {
     async name(guest, { api, nowMs }) {
