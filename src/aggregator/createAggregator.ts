@@ -317,10 +317,10 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
 function methodsOf(url: string, rows: readonly AnyRoute[]): string[] {
   const segments = segmentsOf(url.split('?', 1)[0] ?? '');
   const isMatch = (row: AnyRoute): boolean => {
-    const wanted = segmentsOf(row.path);
+    const expected = segmentsOf(row.path);
     return (
-      wanted.length === segments.length &&
-      wanted.every((part, index) => part.startsWith('{') || part === segments[index])
+      expected.length === segments.length &&
+      expected.every((part, index) => part.startsWith('{') || part === segments[index])
     );
   };
   return rows

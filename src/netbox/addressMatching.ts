@@ -7,14 +7,14 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { assigneeOf, fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { VrfChoice, type VrfId, vrfOf } from './vrfChoice.ts';
-import { owned, type WantedObject, type WantedObjects } from './wanted.ts';
+import { owned, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Roles of addresses that several hosts use. */
 const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'];
 
 /** Matches the addresses that nodes and guests report with NetBox's IPAM. Interfaces must be matched first. */
 export class AddressMatching {
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: MatchResults;
   readonly #vrfs: VrfChoice;
@@ -23,14 +23,14 @@ export class AddressMatching {
   /** Labels of the interfaces that get an address in this plan, by VRF and host. */
   readonly #holders = new Map<string, string>();
 
-  constructor(wanted: WantedObjects, actual: ActualObjects, matching: MatchResults) {
-    this.#wanted = wanted;
+  constructor(desired: DesiredObjects, actual: ActualObjects, matching: MatchResults) {
+    this.#desired = desired;
     this.#actual = actual;
     this.#matching = matching;
     this.#vrfs = new VrfChoice(actual);
   }
 
-  search(address: WantedObject): Match {
+  search(address: DesiredObject): Match {
     const host = hostOf(String(address.fields.address?.value));
     const card = this.#matching.objectOf(address.parent);
     const existing = this.#matching.subjects.evidence.addresses(host);
@@ -48,7 +48,7 @@ export class AddressMatching {
     const holder = this.#holders.get(`${vrf} ${host}`);
     const match = this.#elsewhere(address, twins, holder) ?? this.#unlisted(address, vrf);
     if (holder === undefined && match.state !== 'skipped')
-      this.#holders.set(`${vrf} ${host}`, this.#wanted.get(address.parent ?? '')?.label ?? address.label);
+      this.#holders.set(`${vrf} ${host}`, this.#desired.get(address.parent ?? '')?.label ?? address.label);
     return match;
   }
 
@@ -58,7 +58,7 @@ export class AddressMatching {
   }
 
   /** Returns the address with its VRF. A short host name is omitted if NetBox has the fully qualified one. */
-  resolved(address: WantedObject, object: ActualObject | null): WantedObject {
+  resolved(address: DesiredObject, object: ActualObject | null): DesiredObject {
     const vrf = this.#chosen.get(address.key);
     const { dns_name: dnsName, ...fields } = address.fields;
     const isQualified = object !== null && textOf(object, 'dns_name').startsWith(`${dnsName?.value}.`);
@@ -76,7 +76,7 @@ export class AddressMatching {
    * Matches an address that is already on its interface. It moves from the global table to a VRF that was configured
    * later, unless that VRF already contains it.
    */
-  #inPlace(address: WantedObject, object: ActualObject, existing: readonly ActualObject[]): Match {
+  #inPlace(address: DesiredObject, object: ActualObject, existing: readonly ActualObject[]): Match {
     const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
     if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
       this.#chosen.set(address.key, vrf);
@@ -88,7 +88,7 @@ export class AddressMatching {
    * address.
    */
   #elsewhere(
-    address: WantedObject,
+    address: DesiredObject,
     twins: readonly ActualObject[],
     holder: string | undefined,
   ): Match | null {
@@ -111,7 +111,7 @@ export class AddressMatching {
     const card = this.#matching.objectOf(address.parent);
     const isOnSameOwner =
       assignee !== null &&
-      this.#matching.keyOf(assignee.kind, assignee.id) === this.#wanted.subjectOf(address.key);
+      this.#matching.keyOf(assignee.kind, assignee.id) === this.#desired.subjectOf(address.key);
     const host = hostOf(String(address.fields.address?.value));
     const wasAttempted = card !== null && recordedOwnership(card)?.attempted?.includes(host) === true;
     // NetBox's API does not reveal whether it enforces unique addresses, so the write is attempted once.
@@ -133,16 +133,16 @@ export class AddressMatching {
       Number(cardId),
     );
     if (cardKey !== null)
-      return !this.#wanted.has(`ipAddress:${hostOf(textOf(object, 'address'))}@${cardKey}`);
+      return !this.#desired.has(`ipAddress:${hostOf(textOf(object, 'address'))}@${cardKey}`);
     const ownerKey = this.#matching.keyOf(assignee.kind, assignee.id);
-    return this.#wanted.get(ownerKey ?? '')?.whole.includes('vmInterface') === true;
+    return this.#desired.get(ownerKey ?? '')?.whole.includes('vmInterface') === true;
   }
 
   /**
    * Claims an available address that has no user data or was adopted earlier. Any other address needs an adoption
    * decision.
    */
-  #take(address: WantedObject, object: ActualObject): Match {
+  #take(address: DesiredObject, object: ActualObject): Match {
     const { origin } = this.#matching.ownership(object);
     const isAssigned = fieldOf(object, 'assigned_object_id') !== null;
     if (
@@ -165,7 +165,7 @@ export class AddressMatching {
   }
 
   /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */
-  #unlisted(address: WantedObject, vrf: VrfId): Match {
+  #unlisted(address: DesiredObject, vrf: VrfId): Match {
     const host = parseNetwork(String(address.fields.address?.value));
     const range = this.#actual
       .all('ipRange')

@@ -1,10 +1,10 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag } from './sharedObjects.ts';
-import { fact, owned, type Ref, overwritable, type WantedObjects } from './wanted.ts';
+import { fact, owned, type Ref, overwritable, type DesiredObjects } from './wanted.ts';
 
 /** An IP address that a node or guest reports on one of its interfaces. */
-export interface WantedAddress {
+export interface DesiredAddress {
   /** Includes the prefix length. */
   readonly address: string;
   readonly owner: Ref;
@@ -34,23 +34,23 @@ export function configuredVrf(
 
 /** Adds a desired IP address and assigns it to an interface. */
 export function addAddress(
-  objects: WantedObjects,
-  wanted: WantedAddress,
+  objects: DesiredObjects,
+  desired: DesiredAddress,
 ): { readonly ref: Ref; readonly host: string; readonly isV6: boolean } {
-  const { address, owner, overwrite, dnsName } = wanted;
+  const { address, owner, overwrite, dnsName } = desired;
   const host = hostOf(address);
   const ref = objects.add({
     kind: 'ipAddress',
     key: `ipAddress:${host}@${owner.ref}`,
-    cluster: wanted.cluster,
+    cluster: desired.cluster,
     parent: owner.ref,
-    label: wanted.label,
-    ...(wanted.vrfName === undefined ? {} : { vrfName: wanted.vrfName }),
+    label: desired.label,
+    ...(desired.vrfName === undefined ? {} : { vrfName: desired.vrfName }),
     tags: [syncTag],
     tagUpkeep: overwrite?.ip_tags === true ? 'always' : 'once',
     fields: {
       address: owned(address.toLowerCase()),
-      assigned_object_type: fact(wanted.ownerType),
+      assigned_object_type: fact(desired.ownerType),
       assigned_object_id: fact(owner),
       status: overwritable(overwrite?.ip_status === true, 'active'),
       ...(dnsName === null ? {} : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),

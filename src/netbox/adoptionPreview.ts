@@ -1,6 +1,6 @@
 import { MultiMap } from './multiMap.ts';
 import type { AdoptionQuestion, Change, NetBoxPlan } from './plan.ts';
-import type { WantedObjects } from './wanted.ts';
+import type { DesiredObjects } from './wanted.ts';
 
 /**
  * Adds an adoption preview to a plan: the follow-up questions, and the changes that each answer would cause.
@@ -12,12 +12,12 @@ export function withAdoptionPreview(
   plan: NetBoxPlan,
   questions: readonly AdoptionQuestion[],
   changes: readonly Change[],
-  wanted: WantedObjects,
+  desired: DesiredObjects,
 ): NetBoxPlan {
   const all = new Map([...questions, ...plan.questions].map((question) => [question.key, question]));
   const open = new Set(plan.questions.map(({ key }) => key));
   const enclosing = (start: string | null | undefined): string | null => {
-    for (let key = start ?? null; key !== null; key = wanted.get(key)?.parent ?? null)
+    for (let key = start ?? null; key !== null; key = desired.get(key)?.parent ?? null)
       if (all.has(key)) return key;
     return null;
   };
@@ -31,7 +31,7 @@ export function withAdoptionPreview(
       enclosing(change.key) ??
       enclosing(change.subject) ??
       (
-        listed.find(({ key }) => wanted.subjectOf(key) === change.subject) ??
+        listed.find(({ key }) => desired.subjectOf(key) === change.subject) ??
         listed.find(({ cluster }) => cluster === change.cluster) ??
         listed[0]
       )?.key;
@@ -43,7 +43,7 @@ export function withAdoptionPreview(
       ...question,
       after: open.has(question.key)
         ? null
-        : (enclosing(wanted.get(question.key)?.parent) ??
+        : (enclosing(desired.get(question.key)?.parent) ??
           plan.questions.find(({ kind, cluster }) => kind === 'device' && cluster === question.cluster)
             ?.key ??
           null),

@@ -12,8 +12,8 @@ import {
   fact,
   type Ref,
   overwritable,
-  type WantedField,
-  type WantedObjects,
+  type DesiredField,
+  type DesiredObjects,
   whereEmpty,
 } from './wanted.ts';
 
@@ -28,7 +28,7 @@ export interface ClusterInPlan extends VlanPlace {
 export function addCluster(
   cluster: Cluster,
   source: FleetSource,
-  objects: WantedObjects,
+  objects: DesiredObjects,
   shared: SharedObjects,
   settings: NetBoxSettings,
 ): ClusterInPlan {
@@ -109,7 +109,7 @@ function addNode(
   node: ClusterNode,
   place: VlanPlace & { readonly label: string | null },
   source: FleetSource,
-  objects: WantedObjects,
+  objects: DesiredObjects,
   shared: SharedObjects,
   settings: NetBoxSettings,
 ): Ref {
@@ -173,8 +173,8 @@ const interfaceTypes: Readonly<Record<string, string>> = {
 function addInterface(
   card: NodeInterface,
   node: ClusterNode,
-  vlan: Readonly<Record<string, WantedField>>,
-  objects: WantedObjects,
+  vlan: Readonly<Record<string, DesiredField>>,
+  objects: DesiredObjects,
   settings: NetBoxSettings,
 ): ReturnType<typeof addAddress>[] {
   const device = `device:${node.cluster}/${node.name}`;

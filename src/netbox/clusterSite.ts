@@ -8,9 +8,9 @@ import {
   fact,
   isRef,
   type Ref,
-  type WantedField,
-  type WantedObject,
-  type WantedObjects,
+  type DesiredField,
+  type DesiredObject,
+  type DesiredObjects,
 } from './wanted.ts';
 
 /** The ID of an existing site, or a reference to a desired one. */
@@ -20,39 +20,39 @@ type Site = number | Ref;
  * Returns the site that a cluster is scoped to, or `null` for none. A new cluster without a configured site gets the
  * site of its nodes' devices, unless they are in several sites or only one of several nodes has a device.
  */
-export function clusterSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
+export function clusterSite(key: string, desired: DesiredObjects, matching: MatchResults): Site | null {
   const cluster = matching.objectOf(key);
   if (cluster !== null)
     return fieldOf(cluster, 'scope_type') === 'dcim.site' ? Number(fieldOf(cluster, 'scope_id')) : null;
-  const hasDevices = nodesOf(key, wanted).some((node) => matching.objectOf(node.key) !== null);
-  return hasConfiguredSite(key, wanted) || !hasDevices
-    ? wantedSite(key, wanted)
-    : commonSite(key, wanted, matching);
+  const hasDevices = nodesOf(key, desired).some((node) => matching.objectOf(node.key) !== null);
+  return hasConfiguredSite(key, desired) || !hasDevices
+    ? desiredSite(key, desired)
+    : commonSite(key, desired, matching);
 }
 
 /** Returns the site for a new device in a cluster. */
-export function memberSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
+export function memberSite(key: string, desired: DesiredObjects, matching: MatchResults): Site | null {
   // If a cluster is scoped to a location or region, NetBox rejects devices from sites outside it.
   const cluster = matching.objectOf(key);
   const isScoped = cluster !== null && fieldOf(cluster, 'scope_type') !== null;
   return (
-    clusterSite(key, wanted, matching) ??
-    commonSite(key, wanted, matching) ??
-    (isScoped && !hasConfiguredSite(key, wanted) ? deviceSites(key, wanted, matching)[0] : undefined) ??
-    wantedSite(key, wanted)
+    clusterSite(key, desired, matching) ??
+    commonSite(key, desired, matching) ??
+    (isScoped && !hasConfiguredSite(key, desired) ? deviceSites(key, desired, matching)[0] : undefined) ??
+    desiredSite(key, desired)
   );
 }
 
 /** Returns a cluster, device or VM with the site and tenant that the existing NetBox objects imply. */
 export function placed(
-  object: WantedObject,
+  object: DesiredObject,
   found: ActualObject | null,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   matching: MatchResults,
-): WantedObject {
+): DesiredObject {
   if (object.kind === 'cluster') {
     const { scope_type: _type, scope_id: _id, ...fields } = object.fields;
-    const site = clusterSite(object.key, wanted, matching);
+    const site = clusterSite(object.key, desired, matching);
     return { ...object, fields: site === null ? fields : { ...object.fields, scope_id: atFirst(site) } };
   }
   const cluster = matching.objectOf(object.parent);
@@ -63,22 +63,22 @@ export function placed(
       ...(typeof tenant === 'number' ? { tenant: atFirst(tenant) } : {}),
       ...object.fields,
       ...(object.kind === 'device'
-        ? { site: atFirst(deviceSite(object, wanted, matching)) }
-        : movedFields(object, found, wanted, matching)),
+        ? { site: atFirst(deviceSite(object, desired, matching)) }
+        : movedFields(object, found, desired, matching)),
     },
   };
 }
 
 /** Defers new clusters and devices whose site depends on a device with an open adoption question. */
-export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMatching): Map<string, Match> {
+export function withoutUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
   const matches = new Map<string, Match>();
-  for (const { key } of wanted.ofKind('cluster')) {
-    const nodes = nodesOf(key, wanted);
+  for (const { key } of desired.ofKind('cluster')) {
+    const nodes = nodesOf(key, desired);
     const match = subjects.of(key);
     const isScoped = match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site';
     if (
       isScoped ||
-      hasConfiguredSite(key, wanted) ||
+      hasConfiguredSite(key, desired) ||
       !nodes.some((node) => subjects.of(node.key).state === 'question')
     )
       continue;
@@ -98,11 +98,11 @@ export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMa
 
 /** Returns the site and device of a VM that moves. NetBox rejects values that conflict with the new cluster or device. */
 function movedFields(
-  vm: WantedObject,
+  vm: DesiredObject,
   found: ActualObject | null,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   matching: MatchResults,
-): Record<string, WantedField> {
+): Record<string, DesiredField> {
   if (found === null) return {};
   const ref = vm.fields.device?.value;
   // Only description metadata gives a VM a site.
@@ -113,10 +113,10 @@ function movedFields(
     return isMoved ? { site: fact(vm.fields.site.value) } : {};
   }
   const node =
-    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? wanted.get(ref.ref) : undefined;
+    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? desired.get(ref.ref) : undefined;
   const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');
   const site =
-    node === undefined ? clusterSite(vm.parent ?? '', wanted, matching) : deviceSite(node, wanted, matching);
+    node === undefined ? clusterSite(vm.parent ?? '', desired, matching) : deviceSite(node, desired, matching);
   const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
   return {
     ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null ? { site: fact(site) } : {}),
@@ -124,32 +124,32 @@ function movedFields(
   };
 }
 
-function deviceSite(node: WantedObject, wanted: WantedObjects, matching: MatchResults): Site | null {
+function deviceSite(node: DesiredObject, desired: DesiredObjects, matching: MatchResults): Site | null {
   const device = matching.objectOf(node.key);
-  return device === null ? memberSite(node.parent ?? '', wanted, matching) : Number(fieldOf(device, 'site'));
+  return device === null ? memberSite(node.parent ?? '', desired, matching) : Number(fieldOf(device, 'site'));
 }
 
-function commonSite(key: string, wanted: WantedObjects, matching: MatchResults): number | null {
-  const sites = deviceSites(key, wanted, matching);
+function commonSite(key: string, desired: DesiredObjects, matching: MatchResults): number | null {
+  const sites = deviceSites(key, desired, matching);
   const [only = null, other] = new Set(sites);
-  return other === undefined && (sites.length > 1 || nodesOf(key, wanted).length === 1) ? only : null;
+  return other === undefined && (sites.length > 1 || nodesOf(key, desired).length === 1) ? only : null;
 }
 
-function deviceSites(key: string, wanted: WantedObjects, matching: MatchResults): number[] {
-  return nodesOf(key, wanted)
+function deviceSites(key: string, desired: DesiredObjects, matching: MatchResults): number[] {
+  return nodesOf(key, desired)
     .flatMap((node) => matching.objectOf(node.key) ?? [])
     .map((device) => Number(fieldOf(device, 'site')));
 }
 
-function nodesOf(key: string, wanted: WantedObjects): WantedObject[] {
-  return wanted.ofKind('device').filter(({ parent }) => parent === key);
+function nodesOf(key: string, desired: DesiredObjects): DesiredObject[] {
+  return desired.ofKind('device').filter(({ parent }) => parent === key);
 }
 
-function wantedSite(key: string, wanted: WantedObjects): Ref | null {
-  const site = wanted.get(key)?.fields.scope_id?.value;
+function desiredSite(key: string, desired: DesiredObjects): Ref | null {
+  const site = desired.get(key)?.fields.scope_id?.value;
   return isRef(site) ? site : null;
 }
 
-function hasConfiguredSite(key: string, wanted: WantedObjects): boolean {
-  return wanted.get(wantedSite(key, wanted)?.ref ?? '')?.isExpected === true;
+function hasConfiguredSite(key: string, desired: DesiredObjects): boolean {
+  return desired.get(desiredSite(key, desired)?.ref ?? '')?.isExpected === true;
 }

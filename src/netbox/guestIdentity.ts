@@ -1,7 +1,7 @@
 import { isSameName } from './hostNames.ts';
 import { recordedOwnership } from './ownership.ts';
 import { memoryOf, type ActualObject, textOf } from './present.ts';
-import type { WantedObject } from './wanted.ts';
+import type { DesiredObject } from './wanted.ts';
 
 /** Whether a guest and a VM that the sync maintains are the same machine. */
 export type Verdict = 'same' | 'likely' | 'different';
@@ -18,7 +18,7 @@ export interface Resemblance {
  *
  * @param macs MAC addresses of the VM's interfaces in NetBox
  */
-export function resemblance(guest: WantedObject, vm: ActualObject, macs: readonly string[]): Resemblance {
+export function resemblance(guest: DesiredObject, vm: ActualObject, macs: readonly string[]): Resemblance {
   const { uuid = null, macs: own = [], isContainer = false } = guest.identity ?? {};
   const recorded = recordedOwnership(vm)?.uuid;
   const names = [memoryOf(vm)?.name ?? '', textOf(vm, 'name')];

@@ -17,8 +17,8 @@ import {
   owned,
   type Ref,
   overwritable,
-  type WantedField,
-  type WantedObjects,
+  type DesiredField,
+  type DesiredObjects,
   whereEmpty,
 } from './wanted.ts';
 
@@ -27,7 +27,7 @@ export function addGuest(
   guest: Guest,
   parts: GuestParts | Unread | undefined,
   place: ClusterInPlan,
-  objects: WantedObjects,
+  objects: DesiredObjects,
   shared: SharedObjects,
   settings: NetBoxSettings,
 ): Ref | null {
@@ -104,7 +104,7 @@ function typeAndRole(
   role: number | null,
   shared: SharedObjects,
   { overwrite, hasVmTypes }: NetBoxSettings,
-): Record<string, WantedField> {
+): Record<string, DesiredField> {
   if (!hasVmTypes) return { role: overwritable(overwrite.vm_role, role ?? shared.guestRole(kind)) };
   return {
     virtual_machine_type: overwritable(overwrite.vm_type, shared.vmType(kind)),
@@ -113,12 +113,12 @@ function typeAndRole(
 }
 
 /** Maps a guest's status to `active` or `offline`. An unknown status leaves the value in NetBox unchanged. */
-function statusOf({ status }: Guest): WantedField {
+function statusOf({ status }: Guest): DesiredField {
   if (status === 'running') return fact('active');
   return status === null || status === 'unknown' ? atFirst('offline') : fact('offline');
 }
 
-function known(name: string, value: number | null): Record<string, WantedField> {
+function known(name: string, value: number | null): Record<string, DesiredField> {
   return value === null || value <= 0 ? {} : { [name]: fact(value) };
 }
 
@@ -126,7 +126,7 @@ function megabytes(bytes: number): number {
   return Math.ceil(bytes / 1_048_576);
 }
 
-function factsOfParts(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, WantedField> {
+function factsOfParts(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, DesiredField> {
   const { title, rest } = notesOf(parts.notes);
   return {
     start_on_boot: fact(parts.startsOnBoot ? 'on' : 'off'),
@@ -146,9 +146,9 @@ interface GuestWithParts {
 /** Adds a guest's disks, interfaces and addresses. Returns the VM's primary address fields. */
 function addParts(
   whole: GuestWithParts,
-  objects: WantedObjects,
+  objects: DesiredObjects,
   settings: NetBoxSettings,
-): Record<string, WantedField> {
+): Record<string, DesiredField> {
   const { overwrite } = settings;
   const { guest, name, key, parts } = whole;
   const common = { cluster: guest.cluster, parent: key, tags: [syncTag] };
@@ -191,7 +191,7 @@ function addParts(
         }),
       );
   });
-  const primary = (field: string, isV6: boolean): Record<string, WantedField> => {
+  const primary = (field: string, isV6: boolean): Record<string, DesiredField> => {
     const [first, ...fallbacks] = addresses.filter((address) => address.isV6 === isV6).map(({ ref }) => ref);
     return first === undefined ? {} : { [field]: { ...whereEmpty(first), fallbacks } };
   };
@@ -209,7 +209,7 @@ function descriptionOf({ storage, format }: GuestDisk): string {
 function addNic(
   nic: GuestNic,
   { guest, name, key, place }: GuestWithParts,
-  objects: WantedObjects,
+  objects: DesiredObjects,
   overwritesTags: boolean,
 ): Ref {
   const id = `${guest.cluster}/${guest.vmid}/${nic.name}`;

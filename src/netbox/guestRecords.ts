@@ -3,7 +3,7 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
-import { atFirst, fact, type Ref, overwritable, type WantedObject, type WantedObjects } from './wanted.ts';
+import { atFirst, fact, type Ref, overwritable, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
@@ -13,11 +13,11 @@ export class GuestRecords {
   readonly #guest: Guest;
   readonly #vm: Ref;
   readonly #parts: GuestParts;
-  readonly #objects: WantedObjects;
+  readonly #objects: DesiredObjects;
   /** Cluster and VMID, such as `prod/105`. */
   readonly #id: string;
 
-  constructor(guest: Guest, vm: Ref, parts: GuestParts, objects: WantedObjects) {
+  constructor(guest: Guest, vm: Ref, parts: GuestParts, objects: DesiredObjects) {
     this.#guest = guest;
     this.#vm = vm;
     this.#parts = parts;
@@ -122,7 +122,7 @@ export class GuestRecords {
     return { ref: `vmInterface:${this.#id}/${name}` };
   }
 
-  #add(kind: NetBoxKind, name: string, object: Pick<WantedObject, 'fields'> & Partial<WantedObject>): Ref {
+  #add(kind: NetBoxKind, name: string, object: Pick<DesiredObject, 'fields'> & Partial<DesiredObject>): Ref {
     return this.#objects.add({
       kind,
       key: `${kind}:${this.#id}${name === '' ? '' : `/${name}`}`,

@@ -10,7 +10,7 @@ import {
   textOf,
 } from './present.ts';
 import { vmidField } from './sharedObjects.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The kinds whose NetBox objects store which Proxmox object they represent. */
 export const notedKinds = ['cluster', 'device', 'vm'] as const;
@@ -32,16 +32,16 @@ export function ownName(id: string): string {
 /** Maps NetBox objects to Proxmox objects, using the links stored by the sync, by another plugin backend or by users. */
 export class Identities {
   readonly #actual: ActualObjects;
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #noted = new MultiMap<string, ActualObject>();
   /** Local names by kind and ID. */
   readonly #names = new Map<string, string>();
   /** Devices and VMs by kind, NetBox cluster ID and local name. */
   readonly #members = new MultiMap<string, ActualObject>();
 
-  constructor(wanted: WantedObjects, actual: ActualObjects) {
+  constructor(desired: DesiredObjects, actual: ActualObjects) {
     this.#actual = actual;
-    this.#wanted = wanted;
+    this.#desired = desired;
     const others = new Map([
       ...namesIn('deviceState', 'device', 'proxmox_node_name', actual),
       ...namesIn('vmState', 'virtual_machine', 'proxmox_vm_id', actual),
@@ -80,9 +80,9 @@ export class Identities {
   }
 
   /** Returns the cluster or device that a plugin record links to. Users can set these links too. */
-  linked({ kind, memory }: WantedObject): ActualObject | undefined {
+  linked({ kind, memory }: DesiredObject): ActualObject | undefined {
     if (kind !== 'cluster' && kind !== 'device') return undefined;
-    const id = linkedId(kind, memory?.id ?? '', this.#wanted, this.#actual);
+    const id = linkedId(kind, memory?.id ?? '', this.#desired, this.#actual);
     return id === null ? undefined : this.#actual.get(kind, id);
   }
 
@@ -90,12 +90,12 @@ export class Identities {
    * Whether a NetBox cluster that was synced under another key may be this cluster, because most of its guests match.
    * The key may have been renamed, or may come from another configuration.
    */
-  mayBe(cluster: WantedObject, object: ActualObject): boolean {
+  mayBe(cluster: DesiredObject, object: ActualObject): boolean {
     const theirs = this.#actual
       .all('vm')
       .filter((vm) => fieldOf(vm, 'cluster') === object.id)
       .map((vm) => ({ vmid: Number(this.nameOf(vm)), name: memoryOf(vm)?.name ?? textOf(vm, 'name') }));
-    const ours = this.#wanted
+    const ours = this.#desired
       .ofKind('vm')
       .filter((vm) => vm.cluster === cluster.cluster)
       .map(({ memory, customFields }) => ({
@@ -110,11 +110,11 @@ export class Identities {
 export function linkedId(
   kind: 'cluster' | 'device',
   id: string,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
 ): number | null {
   const recordKind = kind === 'cluster' ? 'pluginCluster' : 'pluginNode';
-  const fields = wanted.get(`${recordKind}:${id}`)?.fields;
+  const fields = desired.get(`${recordKind}:${id}`)?.fields;
   if (fields === undefined) return null;
   const record = actual
     .all(recordKind)

@@ -3,7 +3,7 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { isRenumbering } from './renumbering.ts';
-import type { WantedObjects } from './wanted.ts';
+import type { DesiredObjects } from './wanted.ts';
 
 type Owner = Pick<Change, 'cluster' | 'subject'>;
 
@@ -15,7 +15,7 @@ type Owner = Pick<Change, 'cluster' | 'subject'>;
  * @param changes the planned changes to NetBox's own objects
  */
 export function findInsideLeftovers(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
@@ -26,8 +26,8 @@ export function findInsideLeftovers(
   );
   const reporter = (card: ActualObject | undefined): Owner | undefined => {
     const key = card === undefined ? null : matching.keyOf('vm', Number(fieldOf(card, 'virtual_machine')));
-    const vm = wanted.get(key ?? '');
-    const isWhole = wanted.get(`vmState:${vm?.memory?.id}`)?.whole.includes('guestInterface') === true;
+    const vm = desired.get(key ?? '');
+    const isWhole = desired.get(`vmState:${vm?.memory?.id}`)?.whole.includes('guestInterface') === true;
     return isComparable && isWhole && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
   };
   const left = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>

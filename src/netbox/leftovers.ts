@@ -4,7 +4,7 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { Remark, WantedObject, WantedObjects } from './wanted.ts';
+import type { Remark, DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The parts that can become obsolete, children first, with their owner field. */
 const parts = {
@@ -22,7 +22,7 @@ export interface Leftovers {
 
 /** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
 export function findLeftovers(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   matching: MatchResults,
 ): Leftovers {
@@ -31,8 +31,8 @@ export function findLeftovers(
   const addresses = addressesByInterface(actual);
   for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
     for (const object of actual.all(kind)) {
-      const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, wanted, matching);
-      if (owner === undefined || !isKnownCompletely(kind, object, owner, wanted)) continue;
+      const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, desired, matching);
+      if (owner === undefined || !isKnownCompletely(kind, object, owner, desired)) continue;
       const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
       const label = kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`;
       const { cluster } = owner;
@@ -62,7 +62,7 @@ export function findLeftovers(
           key: `${kind}#${object.id}`,
           id: object.id,
           cluster,
-          subject: wanted.subjectOf(owner.key),
+          subject: desired.subjectOf(owner.key),
           label,
           reason: [parts[kind].reason, ...cascadeOf(object, addresses.get(object.id), matching)].join('; '),
           fields: [],
@@ -86,11 +86,11 @@ export function hasUnreadAddresses(card: ActualObject, read: readonly ActualObje
   return typeof count !== 'number' || count > read.length;
 }
 
-function ownerOf(kind: PartKind, object: ActualObject, wanted: WantedObjects, matching: MatchResults) {
+function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, matching: MatchResults) {
   if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
     return undefined;
   const id = Number(fieldOf(object, parts[kind].owner));
-  return wanted.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
+  return desired.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
 }
 
 /**
@@ -100,14 +100,14 @@ function ownerOf(kind: PartKind, object: ActualObject, wanted: WantedObjects, ma
 function isKnownCompletely(
   kind: PartKind,
   object: ActualObject,
-  owner: WantedObject,
-  wanted: WantedObjects,
+  owner: DesiredObject,
+  desired: DesiredObjects,
 ): boolean {
   if (kind !== 'ipAddress') return owner.whole.includes(kind);
   const address = textOf(object, 'address');
   const isV6 = address.includes(':');
   return (
-    !wanted.isExcluded(address) && owner.identity?.hosts.some((host) => host.includes(':') === isV6) === true
+    !desired.isExcluded(address) && owner.identity?.hosts.some((host) => host.includes(':') === isV6) === true
   );
 }
 

@@ -3,18 +3,18 @@ import { isSameName } from './hostNames.ts';
 import type { Identities } from './identities.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { assigneeOf, fieldOf, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A rule that finds NetBox objects which probably represent a desired object. */
 export interface Clue {
   /** Describes the origin of a match that has a different name in NetBox. */
   readonly describe: (params: { readonly name: string }) => string;
   /** @param clusterId the NetBox cluster of the desired device or VM, or `null` if it does not exist yet */
-  find(wanted: WantedObject, clusterId: number | null): readonly ActualObject[];
+  find(desired: DesiredObject, clusterId: number | null): readonly ActualObject[];
 }
 
 interface Sources {
-  readonly wanted: WantedObjects;
+  readonly desired: DesiredObjects;
   readonly actual: ActualObjects;
   readonly evidence: Evidence;
   readonly identities: Identities;
@@ -24,8 +24,8 @@ interface Sources {
 export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): Clue[] {
   const { actual, evidence } = sources;
   const named = (isExact: boolean): Clue['find'] => {
-    return (wanted, clusterId) =>
-      namesOf(wanted)
+    return (desired, clusterId) =>
+      namesOf(desired)
         .flatMap((name) =>
           evidence.named(kind, name).filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
         )
@@ -52,7 +52,7 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
     ];
   const byAddress: Clue = {
     describe: netboxChangeMessages.originSameIp,
-    find: (wanted, clusterId) => ownersOfAddresses(wanted, clusterId, sources),
+    find: (desired, clusterId) => ownersOfAddresses(desired, clusterId, sources),
   };
   if (kind === 'device') return [byAddress, byName, byShortName];
   const byMac: Clue = {
@@ -71,7 +71,7 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
  * Returns the names under which a user may have entered an object. A standalone node's cluster is often named as in
  * the configuration.
  */
-export function namesOf({ kind, label, memory }: WantedObject): string[] {
+export function namesOf({ kind, label, memory }: DesiredObject): string[] {
   const other = kind === 'cluster' ? memory?.id : memory?.name;
   return other === undefined || other === '' || other === label ? [label] : [label, other];
 }
@@ -90,7 +90,7 @@ function isNear(object: ActualObject, clusterId: number | null): boolean {
  * guest reports.
  */
 function ownersOfAddresses(
-  { kind, identity }: WantedObject,
+  { kind, identity }: DesiredObject,
   clusterId: number | null,
   { actual, evidence }: Sources,
 ): ActualObject[] {
@@ -109,10 +109,10 @@ function ownersOfAddresses(
 }
 
 /** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
-function clustersWithMembers(cluster: WantedObject, sources: Sources): ActualObject[] {
-  const { wanted, actual, evidence } = sources;
+function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualObject[] {
+  const { desired, actual, evidence } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
-    const members = wanted.ofKind(kind).filter(({ parent }) => parent === cluster.key);
+    const members = desired.ofKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
       const twins = [

@@ -5,16 +5,16 @@ import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
 import { assigneeOf, fieldOf, memoryOf, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** Decides which further NetBox objects a comparison has to read. */
 /**
  * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired
  * cluster.
  */
-export function clusterIds(wanted: WantedObjects, actual: ActualObjects): number[] {
-  const clusters = wanted.ofKind('cluster');
-  const linked = new Set(linkedIds('cluster', wanted, actual));
+export function clusterIds(desired: DesiredObjects, actual: ActualObjects): number[] {
+  const clusters = desired.ofKind('cluster');
+  const linked = new Set(linkedIds('cluster', desired, actual));
   return actual
     .all('cluster')
     .filter(
@@ -29,17 +29,17 @@ export function clusterIds(wanted: WantedObjects, actual: ActualObjects): number
 /** Returns the IDs that the plugin links to clusters or nodes that are not tracked yet. */
 export function linkedIds(
   kind: 'cluster' | 'device',
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
 ): number[] {
-  return unnoted(kind, wanted, actual).flatMap(
-    ({ memory }) => linkedId(kind, memory?.id ?? '', wanted, actual) ?? [],
+  return unnoted(kind, desired, actual).flatMap(
+    ({ memory }) => linkedId(kind, memory?.id ?? '', desired, actual) ?? [],
   );
 }
 
 /** Returns the IDs of the objects that are matched or await an adoption decision. */
-export function matchedIds(kind: NotedKind, wanted: WantedObjects, subjects: SubjectMatching): number[] {
-  return wanted.ofKind(kind).flatMap(({ key }) => {
+export function matchedIds(kind: NotedKind, desired: DesiredObjects, subjects: SubjectMatching): number[] {
+  return desired.ofKind(kind).flatMap(({ key }) => {
     const match = subjects.of(key);
     return 'object' in match ? [match.object.id] : [];
   });
@@ -48,10 +48,10 @@ export function matchedIds(kind: NotedKind, wanted: WantedObjects, subjects: Sub
 /** Returns the desired objects without a tracked match so far. Users may have entered them anywhere, under any name. */
 export function unidentified(
   kind: NotedKind,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   subjects: SubjectMatching,
-): WantedObject[] {
-  return wanted.ofKind(kind).filter(({ key }) => {
+): DesiredObject[] {
+  return desired.ofKind(kind).filter(({ key }) => {
     const match = subjects.of(key);
     return match.state !== 'found' || match.answered !== undefined || memoryOf(match.object) === null;
   });
@@ -60,11 +60,11 @@ export function unidentified(
 /** Returns the IDs of unread devices or VMs whose addresses or interfaces match a desired object. */
 export function hintedIds(
   kind: 'device' | 'vm',
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
-  const owners = unidentified(kind, wanted, subjects).flatMap((object) => [
+  const owners = unidentified(kind, desired, subjects).flatMap((object) => [
     ...subjects.hintedOwners(object),
     ...subjects.evidence.ownersOf(object.identity?.hosts ?? []),
   ]);
@@ -78,9 +78,9 @@ export function hintedIds(
 }
 
 /** Returns the desired objects that no source info in NetBox refers to. */
-export function unnoted(kind: NotedKind, wanted: WantedObjects, actual: ActualObjects): WantedObject[] {
+export function unnoted(kind: NotedKind, desired: DesiredObjects, actual: ActualObjects): DesiredObject[] {
   const noted = new Set(actual.all(kind).map((object) => memoryOf(object)?.id));
-  return wanted.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
+  return desired.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
 }
 
 /**
@@ -88,31 +88,31 @@ export function unnoted(kind: NotedKind, wanted: WantedObjects, actual: ActualOb
  * refer to them.
  */
 export function namesNewThings(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): boolean {
   return (
-    (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, wanted, subjects).length > 0) ||
-    isListNeeded('deviceType', wanted, actual) ||
-    wanted.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
+    (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, desired, subjects).length > 0) ||
+    isListNeeded('deviceType', desired, actual) ||
+    desired.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
   );
 }
 
 /** Returns the desired addresses that have not been found on their device or VM. */
 export function addressesToQuery(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   subjects: SubjectMatching,
-): WantedObject[] {
+): DesiredObject[] {
   const placed = new Set(
     actual.all('ipAddress').map((address) => {
       const owner = assigneeOf(address);
       return `${hostOf(textOf(address, 'address'))} ${owner?.kind} ${owner?.id}`;
     }),
   );
-  return wanted.ofKind('ipAddress').filter(({ key, fields }) => {
-    const match = subjects.of(wanted.subjectOf(key));
+  return desired.ofKind('ipAddress').filter(({ key, fields }) => {
+    const match = subjects.of(desired.subjectOf(key));
     return (
       !('object' in match) ||
       !placed.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)
@@ -141,15 +141,15 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 };
 
 /** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
-export function recordKindsToQuery(wanted: WantedObjects, actual: ActualObjects): NetBoxKind[] {
-  if (wanted.ofKind('pluginCluster').length === 0) return [];
-  const hasClusters = clusterIds(wanted, actual).length > 0 || actual.wasRequested('vmInterface');
+export function recordKindsToQuery(desired: DesiredObjects, actual: ActualObjects): NetBoxKind[] {
+  if (desired.ofKind('pluginCluster').length === 0) return [];
+  const hasClusters = clusterIds(desired, actual).length > 0 || actual.wasRequested('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && actual.all(owner).length > 0);
   // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
   const seesBackups =
-    wanted.ofKind('backup').length > 0 ||
-    wanted.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
+    desired.ofKind('backup').length > 0 ||
+    desired.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
   return pluginKinds.filter(
     (kind) => !actual.wasRequested(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
   );

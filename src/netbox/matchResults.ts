@@ -3,7 +3,7 @@ import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { ActualObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import type { WantedObject } from './wanted.ts';
+import type { DesiredObject } from './wanted.ts';
 
 /** The matches made so far, as the searches for later kinds use them. `Matching` documents the members. */
 export interface MatchResults {
@@ -16,5 +16,5 @@ export interface MatchResults {
   isClaimed(object: ActualObject): boolean;
   ownership(object: ActualObject): Ownership;
   userData(object: ActualObject): string[];
-  linked(wanted: WantedObject, part: ActualObject): Match;
+  linked(desired: DesiredObject, part: ActualObject): Match;
 }

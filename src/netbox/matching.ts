@@ -12,7 +12,7 @@ import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from
 import { memoryField } from './sharedObjects.ts';
 import { SubjectMatching } from './subjectMatching.ts';
 import { userDataOf } from './userData.ts';
-import { isRef, type WantedObject, type WantedObjects } from './wanted.ts';
+import { isRef, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 export type { Adopts } from './match.ts';
 
@@ -32,14 +32,14 @@ export class Matching implements MatchResults {
   readonly #texts = new Map<string, ReadonlyMap<string, readonly ActualObject[]>>();
   readonly #dnsNames: ReadonlySet<unknown>;
 
-  constructor(wanted: WantedObjects, assignedTypes: ActualObjects, options: MatchOptions) {
+  constructor(desired: DesiredObjects, assignedTypes: ActualObjects, options: MatchOptions) {
     this.options = options;
     this.#actual = assignedTypes;
-    this.#dnsNames = new Set(wanted.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
-    this.subjects = new SubjectMatching(wanted, assignedTypes, options);
-    this.#matches = withoutUndecidedSites(wanted, this.subjects);
-    this.#parts = new PartMatching(wanted, assignedTypes, this);
-    this.addresses = new AddressMatching(wanted, assignedTypes, this);
+    this.#dnsNames = new Set(desired.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
+    this.subjects = new SubjectMatching(desired, assignedTypes, options);
+    this.#matches = withoutUndecidedSites(desired, this.subjects);
+    this.#parts = new PartMatching(desired, assignedTypes, this);
+    this.addresses = new AddressMatching(desired, assignedTypes, this);
   }
 
   /**
@@ -47,7 +47,7 @@ export class Matching implements MatchResults {
    *
    * @param search the search function for kinds that have their own rules
    */
-  find(object: WantedObject, search = (wanted: WantedObject): Match => this.#search(wanted)): Match {
+  find(object: DesiredObject, search = (desired: DesiredObject): Match => this.#search(desired)): Match {
     const known = this.#matches.get(object.key);
     if (known !== undefined) return known;
     const isHeld = this.#actual.unread.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
@@ -104,11 +104,11 @@ export class Matching implements MatchResults {
    * Returns the match for an existing part. It needs no question, because the part remains the user's unless it is
    * adopted by name.
    */
-  linked({ key }: WantedObject, part: ActualObject): Match {
+  linked({ key }: DesiredObject, part: ActualObject): Match {
     return found(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
   }
 
-  #search(object: WantedObject): Match {
+  #search(object: DesiredObject): Match {
     switch (object.kind) {
       case 'cluster':
       case 'device':
@@ -134,25 +134,25 @@ export class Matching implements MatchResults {
   }
 
   /** Blocks an object whose source info cannot be stored, because the next run would create it again. */
-  #withoutMemory(object: WantedObject): Match | null {
+  #withoutMemory(object: DesiredObject): Match | null {
     const field = object.memory === null ? null : this.of(`customField:${memoryField}`);
     return field?.state === 'blocked' ? field : null;
   }
 
   /** Matches by slug, then by name. Both are unique within a kind. */
-  #bySlug(wanted: WantedObject): Match {
-    const field = wanted.kind === 'deviceType' ? 'model' : 'name';
-    const slug = String(wanted.fields.slug?.value);
-    const name = wanted.fields[field]?.value;
+  #bySlug(desired: DesiredObject): Match {
+    const field = desired.kind === 'deviceType' ? 'model' : 'name';
+    const slug = String(desired.fields.slug?.value);
+    const name = desired.fields[field]?.value;
     const match = found(
-      this.#withText(wanted.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
-        (typeof name === 'string' ? this.#withText(wanted.kind, field, name)[0] : undefined),
+      this.#withText(desired.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
+        (typeof name === 'string' ? this.#withText(desired.kind, field, name)[0] : undefined),
     );
     // Sites are read only when an object is created in one.
-    return match.state === 'missing' && wanted.isExpected && this.#actual.wasRequested(wanted.kind)
+    return match.state === 'missing' && desired.isExpected && this.#actual.wasRequested(desired.kind)
       ? {
           state: 'blocked',
-          why: netboxFindingMessages.configuredObjectMissing.message({ kind: wanted.kind, slug }),
+          why: netboxFindingMessages.configuredObjectMissing.message({ kind: desired.kind, slug }),
         }
       : match;
   }
@@ -175,23 +175,23 @@ export class Matching implements MatchResults {
   }
 
   /** Matches a plugin record by its key fields. */
-  #record(wanted: WantedObject, by: readonly string[]): Match {
-    const named = by.map((field) => wanted.fields[field]?.value);
+  #record(desired: DesiredObject, by: readonly string[]): Match {
+    const named = by.map((field) => desired.fields[field]?.value);
     if (named.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
     const values = named.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;
-    return found(this.#recordsOf(wanted.kind, by).get(JSON.stringify(values)));
+    return found(this.#recordsOf(desired.kind, by).get(JSON.stringify(values)));
   }
 
   /**
    * A guest interface whose NIC has changed is recreated. The link is unique, so two records could not swap their
    * NICs.
    */
-  #guestInterface(wanted: WantedObject): Match {
-    const match = this.#record(wanted, kindFacts.guestInterface.by);
+  #guestInterface(desired: DesiredObject): Match {
+    const match = this.#record(desired, kindFacts.guestInterface.by);
     const currentNicId = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
-    const card = wanted.fields.vm_interface?.value;
+    const card = desired.fields.vm_interface?.value;
     return currentNicId === null || (isRef(card) && currentNicId === this.idOf(card.ref)) ? match : missing;
   }
 
@@ -207,11 +207,11 @@ export class Matching implements MatchResults {
     return records;
   }
 
-  #customField(wanted: WantedObject): Match {
+  #customField(desired: DesiredObject): Match {
     // No field refers to a custom field by ID, so a placeholder is enough.
-    if (!this.#actual.wasRequested('customField') && isInUse(wanted, this.#actual))
+    if (!this.#actual.wasRequested('customField') && isInUse(desired, this.#actual))
       return found({ kind: 'customField', id: 0, row: {} });
-    const { name, type, object_types: types } = wanted.fields;
+    const { name, type, object_types: types } = desired.fields;
     const object = this.#actual.all('customField').find((field) => textOf(field, 'name') === name?.value);
     if (object === undefined) return missing;
     if (fieldOf(object, 'type') !== type?.value)
@@ -238,14 +238,14 @@ export class Matching implements MatchResults {
   }
 
   /** Matches the interface's existing MAC address, or else the primary one that the sync set, which is then updated. */
-  #macAddress(wanted: WantedObject): Match {
-    const owner = this.of(wanted.parent ?? '');
+  #macAddress(desired: DesiredObject): Match {
+    const owner = this.of(desired.parent ?? '');
     if (owner.state !== 'found') return missing;
     const { mac_addresses: listed, primary_mac_address: primary } = owner.object.row;
     const addresses = (Array.isArray(listed) ? listed : []).filter(isRecord);
     const isOurs = ownsField(this.ownership(owner.object), owner.object, 'primary_mac_address');
     const row =
-      addresses.find(({ mac_address }) => mac_address === wanted.fields.mac_address?.value) ??
+      addresses.find(({ mac_address }) => mac_address === desired.fields.mac_address?.value) ??
       (isRecord(primary) && isOurs ? primary : undefined);
     if (row === undefined || typeof row.id !== 'number') return missing;
     const assigned = {

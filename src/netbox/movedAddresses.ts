@@ -1,23 +1,23 @@
 import type { Matching } from './matching.ts';
 import type { Change, Release } from './plan.ts';
 import { fieldOf, type ActualObjects } from './present.ts';
-import type { WantedObjects } from './wanted.ts';
+import type { DesiredObjects } from './wanted.ts';
 
 /** Whether an address now belongs to an owner other than the one with this key. */
 export function movesAway(
   addressId: number,
   ownerKey: string,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   matching: Matching,
 ): boolean {
-  const address = wanted.get(matching.keyOf('ipAddress', addressId) ?? '');
-  const card = wanted.get(address?.parent ?? '');
+  const address = desired.get(matching.keyOf('ipAddress', addressId) ?? '');
+  const card = desired.get(address?.parent ?? '');
   return card !== undefined && card.parent !== ownerKey;
 }
 
 /** Returns the primary addresses that must be cleared because the plan assigns them to another owner. */
 export function findReleases(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
@@ -37,7 +37,7 @@ export function findReleases(
         const addressId = fieldOf(owner, field);
         return typeof addressId === 'number' &&
           moved.has(addressId) &&
-          movesAway(addressId, matching.keyOf(kind, owner.id) ?? '', wanted, matching)
+          movesAway(addressId, matching.keyOf(kind, owner.id) ?? '', desired, matching)
           ? [{ kind, id: owner.id, field, addressId }]
           : [];
       }),

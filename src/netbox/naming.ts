@@ -3,7 +3,7 @@ import { isSameName } from './hostNames.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import { isRef, type WantedObject } from './wanted.ts';
+import { isRef, type DesiredObject } from './wanted.ts';
 
 /** Maximum name lengths in NetBox, in characters. */
 const maxLength = { cluster: 100, device: 64, vm: 64 } as const;
@@ -35,35 +35,35 @@ export class Naming {
     this.#matching = matching;
   }
 
-  nameFor(wanted: WantedObject & { readonly kind: NamedKind }, actual: ActualObject | null): GivenName {
-    const proxmoxName = wanted.memory?.label ?? wanted.memory?.name ?? '';
+  nameFor(desired: DesiredObject & { readonly kind: NamedKind }, actual: ActualObject | null): GivenName {
+    const proxmoxName = desired.memory?.label ?? desired.memory?.name ?? '';
     if (actual !== null) {
       const currentName = textOf(actual, 'name');
       const noted = memoryOf(actual);
       // The template that produced the name is not available in this run.
-      if (noted?.label !== undefined && wanted.memory?.label === undefined)
+      if (noted?.label !== undefined && desired.memory?.label === undefined)
         return { name: currentName, why: null };
       // An object without source info was matched by its name.
-      const last = noted?.label ?? noted?.name ?? wanted.memory?.name ?? '';
+      const last = noted?.label ?? noted?.name ?? desired.memory?.name ?? '';
       const isCalledTheSame = proxmoxName === '' || last === proxmoxName;
-      const limit = maxLength[wanted.kind];
-      const whole = numbered(wanted.label, 1, limit);
+      const limit = maxLength[desired.kind];
+      const whole = numbered(desired.label, 1, limit);
       const isNumbered = currentName.toLowerCase() !== whole.toLowerCase();
-      const isFree = isNumbered && !this.#namesBeside(wanted, actual).has(whole.toLowerCase());
+      const isFree = isNumbered && !this.#namesBeside(desired, actual).has(whole.toLowerCase());
       const isRespelled = currentName !== last && isSameName(currentName, last);
       if (isRespelled || !isMadeFrom(currentName, last, limit) || (isCalledTheSame && !isFree))
         return { name: currentName, why: null };
     }
-    return this.#freeName(wanted, wanted.label, actual);
+    return this.#freeName(desired, desired.label, actual);
   }
 
   #freeName(
-    wanted: WantedObject & { readonly kind: NamedKind },
+    desired: DesiredObject & { readonly kind: NamedKind },
     requestedName: string,
     actual: ActualObject | null,
   ): GivenName {
-    const taken = this.#namesBeside(wanted, actual);
-    const limit = maxLength[wanted.kind];
+    const taken = this.#namesBeside(desired, actual);
+    const limit = maxLength[desired.kind];
     for (let number = 1; ; number += 1) {
       const name = numbered(requestedName, number, limit);
       if (taken.has(name.toLowerCase())) continue;
@@ -79,20 +79,20 @@ export class Naming {
   }
 
   /** Returns the names in use: VM names within the cluster, device names within the site, or all cluster names. */
-  #namesBeside(wanted: WantedObject, actual: ActualObject | null): Set<string> {
-    const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[wanted.kind];
-    const place = field === undefined ? undefined : wanted.fields[field]?.value;
+  #namesBeside(desired: DesiredObject, actual: ActualObject | null): Set<string> {
+    const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[desired.kind];
+    const place = field === undefined ? undefined : desired.fields[field]?.value;
     const id = isRef(place) ? this.#matching.idOf(place.ref) : (place ?? null);
     const key = id ?? (isRef(place) ? place.ref : '');
-    const known = this.#taken.get(`${wanted.kind} ${key}`);
+    const known = this.#taken.get(`${desired.kind} ${key}`);
     if (known !== undefined) return known;
     const names = new Set(
       this.#actual
-        .all(wanted.kind)
+        .all(desired.kind)
         .filter((object) => object !== actual && (field === undefined || fieldOf(object, field) === id))
         .map((object) => textOf(object, 'name').toLowerCase()),
     );
-    this.#taken.set(`${wanted.kind} ${key}`, names);
+    this.#taken.set(`${desired.kind} ${key}`, names);
     return names;
   }
 }

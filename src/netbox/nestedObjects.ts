@@ -9,7 +9,7 @@ import {
   textOf,
 } from './present.ts';
 import { customFieldNames, discoveryTags, orphanTag, noColor } from './sharedObjects.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
 const nestingFields = {
@@ -40,25 +40,25 @@ export function takeNestedObjects(actual: ActualObjects): void {
 /** Whether the list of a kind must be read, because a desired object is not among the nested ones. */
 export function isListNeeded(
   kind: keyof typeof nestingFields | 'customField',
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
 ): boolean {
   if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
-    return hasForeignFields(actual) || !wanted.ofKind(kind).every((field) => isInUse(field, actual));
-  if (kind === 'tag' && needsTagDetails(wanted, actual)) return true;
+    return hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isInUse(field, actual));
+  if (kind === 'tag' && needsTagDetails(desired, actual)) return true;
   // The plugin refers to roles by ID, but the report shows their names.
-  const isUnnamed = ({ fields: { role } }: WantedObject): boolean =>
+  const isUnnamed = ({ fields: { role } }: DesiredObject): boolean =>
     typeof role?.value === 'number' && actual.get('role', role.value) === undefined;
-  if (kind === 'role' && wanted.ofKind('vm').some(isUnnamed)) return true;
+  if (kind === 'role' && desired.ofKind('vm').some(isUnnamed)) return true;
   const slugs = new Set<unknown>(actual.all(kind).map((object) => textOf(object, 'slug')));
-  return wanted
+  return desired
     .ofKind(kind)
     .some(
       ({ key, fields }) =>
         !slugs.has(fields.slug?.value) &&
         !discoveryTags.includes(key) &&
-        (key !== orphanTag || mayHaveOrphans(wanted, actual)),
+        (key !== orphanTag || mayHaveOrphans(desired, actual)),
     );
 }
 
@@ -77,15 +77,15 @@ function hasForeignFields(actual: ActualObjects): boolean {
  * Nested tags do not show whether they are allowed on VMs (unless a VM has them), or whether the sync created a gray
  * one.
  */
-function needsTagDetails(wanted: WantedObjects, actual: ActualObjects): boolean {
+function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolean {
   const colors = new Map(
     actual
       .all('vm')
       .flatMap(({ row }) => (Array.isArray(row.tags) ? row.tags.filter(isRecord) : []))
       .map(({ slug, color }) => [slug, color]),
   );
-  return [...new Set(wanted.ofKind('vm').flatMap(({ tags }) => tags))].some((key) => {
-    const { slug, color } = wanted.get(key)?.fields ?? {};
+  return [...new Set(desired.ofKind('vm').flatMap(({ tags }) => tags))].some((key) => {
+    const { slug, color } = desired.get(key)?.fields ?? {};
     const shown = colors.get(slug?.value);
     return shown === undefined || (shown === noColor && (color?.value ?? noColor) !== noColor);
   });
@@ -95,7 +95,7 @@ function needsTagDetails(wanted: WantedObjects, actual: ActualObjects): boolean 
  * Whether the rows show that a custom field is set up correctly: all of its object types have it, and one has a value
  * of the right type.
  */
-export function isInUse({ label, fields }: WantedObject, actual: ActualObjects): boolean {
+export function isInUse({ label, fields }: DesiredObject, actual: ActualObjects): boolean {
   const types = fields.object_types?.value;
   const values = (Array.isArray(types) ? types : []).map((type) => {
     const kind = kindsOfTypes.get(type);
@@ -107,20 +107,20 @@ export function isInUse({ label, fields }: WantedObject, actual: ActualObjects):
   return values.every(({ length }) => length > 0) && values.some((own) => own.some(hasType));
 }
 
-function mayHaveOrphans(wanted: WantedObjects, actual: ActualObjects): boolean {
+function mayHaveOrphans(desired: DesiredObjects, actual: ActualObjects): boolean {
   const noted = actual.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
   const keys = new Map<unknown, string | undefined>(noted);
   // A cluster that is not tracked yet could match any NetBox cluster.
-  const areAllNoted = wanted
+  const areAllNoted = desired
     .ofKind('cluster')
     .every(({ memory }) => noted.some(([, key]) => key === memory?.id));
   const isOfAnother = (vm: ActualObject): boolean => {
     const key = keys.get(fieldOf(vm, 'cluster'));
     return (
-      key !== undefined && !wanted.has(`cluster:${key}`) && memoryOf(vm)?.id.startsWith(`${key}/`) === true
+      key !== undefined && !desired.has(`cluster:${key}`) && memoryOf(vm)?.id.startsWith(`${key}/`) === true
     );
   };
   return actual
     .all('vm')
-    .some((vm) => !wanted.has(`vm:${memoryOf(vm)?.id}`) && !(areAllNoted && isOfAnother(vm)));
+    .some((vm) => !desired.has(`vm:${memoryOf(vm)?.id}`) && !(areAllNoted && isOfAnother(vm)));
 }

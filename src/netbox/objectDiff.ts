@@ -23,37 +23,37 @@ import {
   isRef,
   type Memory,
   type Remark,
-  type WantedField,
-  type WantedObject,
-  type WantedObjects,
+  type DesiredField,
+  type DesiredObject,
+  type DesiredObjects,
 } from './wanted.ts';
 
-type Fields = readonly (readonly [name: string, field: WantedField])[];
+type Fields = readonly (readonly [name: string, field: DesiredField])[];
 type Values = Readonly<Record<string, unknown>>;
 
 /** Computes the field changes that an object's ownership allows, together with its new ownership record. */
 export class ObjectDiff {
   readonly remarks: Remark[] = [];
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
   /** Keys of the plan's removals. */
   readonly #removed: ReadonlySet<string>;
 
   constructor(
-    wanted: WantedObjects,
+    desired: DesiredObjects,
     actual: ActualObjects,
     matching: Matching,
     removals: readonly Change[],
   ) {
-    this.#wanted = wanted;
+    this.#desired = desired;
     this.#actual = actual;
     this.#matching = matching;
     this.#removed = new Set(removals.map(({ key }) => key));
   }
 
   /** Returns the fields of a new object. */
-  created(object: WantedObject): FieldChange[] {
+  created(object: DesiredObject): FieldChange[] {
     const fields = this.#writableFields(object);
     const tags = this.#allowedTags(object);
     const custom = {
@@ -78,7 +78,7 @@ export class ObjectDiff {
   }
 
   /** Returns the fields of an existing object that differ and may be written. */
-  updated(object: WantedObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
+  updated(object: DesiredObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
     const before = this.#matching.ownership(actual);
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
     const differing = this.#writableFields(object).filter(([name, field]) =>
@@ -118,7 +118,7 @@ export class ObjectDiff {
   }
 
   /** Returns the desired fields, except references to objects that neither exist nor will be created. */
-  #writableFields({ fields }: WantedObject): Fields {
+  #writableFields({ fields }: DesiredObject): Fields {
     return Object.entries(fields).flatMap(([name, field]): Fields => {
       if (!isRef(field.value)) return [[name, field]];
       const usable = [field.value, ...(field.fallbacks ?? [])].filter(({ ref }) =>
@@ -132,15 +132,15 @@ export class ObjectDiff {
     });
   }
 
-  #differs({ value }: WantedField, before: unknown): boolean {
+  #differs({ value }: DesiredField, before: unknown): boolean {
     if (!isRef(value)) return !isSame(value, before);
     const id = this.#matching.idOf(value.ref);
     return id === null || id !== before;
   }
 
   /** Whether a primary address field becomes empty because this plan removes or moves that address. */
-  #losesAddress({ key }: WantedObject, { value, upkeep }: WantedField, before: unknown): boolean {
-    if (upkeep !== 'ifEmpty' || !isRef(value) || this.#wanted.get(value.ref)?.kind !== 'ipAddress')
+  #losesAddress({ key }: DesiredObject, { value, upkeep }: DesiredField, before: unknown): boolean {
+    if (upkeep !== 'ifEmpty' || !isRef(value) || this.#desired.get(value.ref)?.kind !== 'ipAddress')
       return false;
     const address = this.#actual.get('ipAddress', Number(before));
     if (address === undefined) return false;
@@ -151,11 +151,11 @@ export class ObjectDiff {
     return (
       this.#removed.has(`ipAddress#${address.id}`) ||
       (this.#removed.has(`vmInterface#${card}`) && this.#matching.keyOf('ipAddress', address.id) === null) ||
-      movesAway(address.id, key, this.#wanted, this.#matching)
+      movesAway(address.id, key, this.#desired, this.#matching)
     );
   }
 
-  #reportPreservedValues({ key, cluster, label }: WantedObject, actual: ActualObject, preserved: Fields): void {
+  #reportPreservedValues({ key, cluster, label }: DesiredObject, actual: ActualObject, preserved: Fields): void {
     const differences = preserved
       .filter(([, { isFact, upkeep }]) => isFact && upkeep === 'always')
       .map(([name, { value }]) => {
@@ -182,12 +182,12 @@ export class ObjectDiff {
   }
 
   /** Returns a desired value as it is recorded, or `undefined` for a relation without a natural key. */
-  #comparable(name: string, value: WantedField['value']): unknown {
-    return isRef(value) ? this.#wanted.get(value.ref)?.fields[naturalKeys[name] ?? '']?.value : value;
+  #comparable(name: string, value: DesiredField['value']): unknown {
+    return isRef(value) ? this.#desired.get(value.ref)?.fields[naturalKeys[name] ?? '']?.value : value;
   }
 
   /** Returns the ownership record after these fields are written. */
-  #record(object: WantedObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
+  #record(object: DesiredObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
       const value = this.#comparable(name, field.value);
@@ -213,7 +213,7 @@ export class ObjectDiff {
   }
 
   /** Returns the addresses of an interface that this or an earlier run tried to create as duplicates. */
-  #attempted({ key, identity }: WantedObject): string[] {
+  #attempted({ key, identity }: DesiredObject): string[] {
     const actual = this.#matching.objectOf(key);
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const now = (identity?.hosts ?? []).filter((host) => {
@@ -223,12 +223,12 @@ export class ObjectDiff {
     return [...new Set([...before, ...now])].slice(-maxAttempts);
   }
 
-  #recordValue({ kind }: WantedObject, record: Ownership): Values {
+  #recordValue({ kind }: DesiredObject, record: Ownership): Values {
     return hasOwnershipRecord(kind) && this.#isAvailable(ownershipField) ? { [ownershipField]: record } : {};
   }
 
   /** Adds missing tags and removes those that the sync added and Proxmox no longer has. Parts that users entered get none. */
-  #tagUpdate(object: WantedObject, actual: ActualObject, ownership: Ownership) {
+  #tagUpdate(object: DesiredObject, actual: ActualObject, ownership: Ownership) {
     const ours = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
     const isUsersPart = ownership.origin !== 'created' && object.memory === null;
     if (isUsersPart || object.tagUpkeep !== 'always' || object.tags.length === 0)
@@ -247,7 +247,7 @@ export class ObjectDiff {
   }
 
   /** Returns the desired tags, except those that NetBox restricts to other object types. */
-  #allowedTags({ kind, tags, cluster, label }: WantedObject): string[] {
+  #allowedTags({ kind, tags, cluster, label }: DesiredObject): string[] {
     return tags.filter((key) => {
       const tag = this.#matching.objectOf(key);
       const types = tag?.row.object_types;
@@ -274,7 +274,7 @@ export class ObjectDiff {
   }
 
   /** Returns the desired custom field values and the source info, except for fields that NetBox does not accept. */
-  #customValues({ memory, customFields }: WantedObject, last: Memory | null, isAdopted: boolean): Values {
+  #customValues({ memory, customFields }: DesiredObject, last: Memory | null, isAdopted: boolean): Values {
     const label = memory?.label ?? last?.label;
     const note = memory && {
       ...memory,
@@ -291,7 +291,7 @@ export class ObjectDiff {
   }
 
   /** NetBox applies the defaults of custom fields only to a new object that is sent without any custom field. */
-  #defaultsOf({ kind }: WantedObject): Values {
+  #defaultsOf({ kind }: DesiredObject): Values {
     if (!hasOwnershipRecord(kind)) return {};
     return Object.fromEntries(
       this.#actual
@@ -303,8 +303,8 @@ export class ObjectDiff {
   }
 
   /** @param before `undefined` for an object that is created */
-  #change(object: WantedObject, field: string, before: unknown, after: WrittenValue): FieldChange {
-    const target = isRef(after) ? this.#wanted.get(after.ref) : undefined;
+  #change(object: DesiredObject, field: string, before: unknown, after: WrittenValue): FieldChange {
+    const target = isRef(after) ? this.#desired.get(after.ref) : undefined;
     return {
       field,
       before: before === undefined ? null : valueText(before, field, this.#actual),
@@ -315,7 +315,7 @@ export class ObjectDiff {
   }
 }
 
-function macText({ fields }: WantedObject): string {
+function macText({ fields }: DesiredObject): string {
   return String(fields.mac_address?.value);
 }
 

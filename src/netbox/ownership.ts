@@ -4,7 +4,7 @@ import type { Origin, Ownership } from './ownershipRecord.ts';
 import { customValuesOf, fieldOf, isRecord, type ActualObject } from './present.ts';
 import { ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
-import type { Scalar, WantedField } from './wanted.ts';
+import type { Scalar, DesiredField } from './wanted.ts';
 
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 
@@ -56,7 +56,7 @@ export function mayWrite(
   ownership: Ownership,
   object: ActualObject,
   name: string,
-  field: WantedField,
+  field: DesiredField,
 ): boolean {
   const { origin } = ownership;
   const isEmpty = isBlank(fieldOf(object, name), field.blank);
@@ -80,6 +80,6 @@ export function mayWrite(
 }
 
 /** Whether a write must be recorded. Authoritative fields that are always overwritten need no record. */
-export function needsFingerprint(origin: Origin, name: string, { upkeep, isFact }: WantedField): boolean {
+export function needsFingerprint(origin: Origin, name: string, { upkeep, isFact }: DesiredField): boolean {
   return origin === 'linked' || !isFact || upkeep !== 'always' || name in naturalKeys;
 }

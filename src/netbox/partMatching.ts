@@ -5,7 +5,7 @@ import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { assigneeOf, fieldOf, macsOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /**
  * Matches disks and interfaces by name. Among manually entered ones with other names, an interface is matched by its
@@ -13,36 +13,36 @@ import type { WantedObject, WantedObjects } from './wanted.ts';
  * differ.
  */
 export class PartMatching {
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #matching: MatchResults;
   /** By kind and ID of the device or VM. */
   readonly #parts = new MultiMap<string, ActualObject>();
   /** By kind and key of the device or VM. */
-  readonly #wantedParts = new MultiMap<string, WantedObject>();
+  readonly #desiredParts = new MultiMap<string, DesiredObject>();
   readonly #addresses: MultiMap<unknown, ActualObject>;
 
-  constructor(wanted: WantedObjects, actual: ActualObjects, matching: MatchResults) {
-    this.#wanted = wanted;
+  constructor(desired: DesiredObjects, actual: ActualObjects, matching: MatchResults) {
+    this.#desired = desired;
     this.#matching = matching;
     this.#addresses = addressesByInterface(actual);
     for (const kind of ['vmInterface', 'disk', 'deviceInterface'] as const) {
       for (const part of actual.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
-      for (const part of wanted.ofKind(kind)) this.#wantedParts.add(`${kind}:${part.parent}`, part);
+      for (const part of desired.ofKind(kind)) this.#desiredParts.add(`${kind}:${part.parent}`, part);
     }
   }
 
-  search(wanted: WantedObject): Match {
-    const { kind, parent } = wanted;
+  search(desired: DesiredObject): Match {
+    const { kind, parent } = desired;
     const ownerId = this.#matching.idOf(parent ?? '');
     if (ownerId === null) return missing;
     const all = this.#parts.get(`${kind}:${ownerId}`).filter((part) => !this.#matching.isClaimed(part));
-    const name = nameOf(wanted);
+    const name = nameOf(desired);
     const known =
       all.find((part) => textOf(part, 'name') === name) ??
       all.find((part) => this.#matching.ownership(part).part === name);
-    if (known !== undefined) return this.#matching.linked(wanted, known);
+    if (known !== undefined) return this.#matching.linked(desired, known);
     if (kind === 'deviceInterface') return missing;
-    const siblings = this.#wantedParts.get(`${kind}:${parent}`);
+    const siblings = this.#desiredParts.get(`${kind}:${parent}`);
     const names: unknown[] = siblings.map(nameOf);
     const byHand = all.filter((part) => {
       const ownership = this.#matching.ownership(part);
@@ -54,20 +54,20 @@ export class PartMatching {
     });
     const isOnly = byHand.length === 1 && siblings.length === 1;
     const part =
-      kind === 'disk' ? this.#disk(wanted, byHand, isOnly) : this.#interface(wanted, byHand, isOnly);
-    if (part !== undefined) return this.#matching.linked(wanted, part);
-    return kind === 'disk' ? this.#newDisk(wanted, byHand, siblings, ownerId) : missing;
+      kind === 'disk' ? this.#disk(desired, byHand, isOnly) : this.#interface(desired, byHand, isOnly);
+    if (part !== undefined) return this.#matching.linked(desired, part);
+    return kind === 'disk' ? this.#newDisk(desired, byHand, siblings, ownerId) : missing;
   }
 
-  #disk({ fields }: WantedObject, disks: readonly ActualObject[], isOnly: boolean) {
+  #disk({ fields }: DesiredObject, disks: readonly ActualObject[], isOnly: boolean) {
     return disks.find((disk) => isOnly || hasSize(disk, fields.size?.value));
   }
 
-  #interface({ key, identity }: WantedObject, cards: readonly ActualObject[], isOnly: boolean) {
+  #interface({ key, identity }: DesiredObject, cards: readonly ActualObject[], isOnly: boolean) {
     const hasAddress = (card: ActualObject): boolean =>
       this.#addresses
         .get(card.id)
-        .some((address) => this.#wanted.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
+        .some((address) => this.#desired.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
     return (
       cards.find((card) => macsOf(card).some((mac) => identity?.macs.includes(mac))) ??
       cards.find((card) => (isOnly && macsOf(card).length === 0) || hasAddress(card))
@@ -76,9 +76,9 @@ export class PartMatching {
 
   /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
   #newDisk(
-    wanted: WantedObject,
+    desired: DesiredObject,
     byHand: readonly ActualObject[],
-    siblings: readonly WantedObject[],
+    siblings: readonly DesiredObject[],
     ownerId: number,
   ): Match {
     const unmatched = byHand.filter(
@@ -87,20 +87,20 @@ export class PartMatching {
     const isMaintained = this.#parts
       .get(`disk:${ownerId}`)
       .some((disk) => this.#matching.ownership(disk).origin === 'created');
-    if (unmatched.length === 0 || isMaintained || this.#matching.options.adopts(wanted.key, false))
+    if (unmatched.length === 0 || isMaintained || this.#matching.options.adopts(desired.key, false))
       return missing;
     return {
       state: 'skipped',
       why: netboxFindingMessages.diskMayExist.message({
         disks: unmatched.map((disk) => textOf(disk, 'name')).join(', '),
-        disk: nameOf(wanted),
-        name: nameOfKey(wanted.key),
+        disk: nameOf(desired),
+        name: nameOfKey(desired.key),
       }),
     };
   }
 }
 
-function nameOf({ fields }: WantedObject): string {
+function nameOf({ fields }: DesiredObject): string {
   return String(fields.name?.value);
 }
 

@@ -7,14 +7,14 @@ import { optionalGuestFields, type NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
-import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
+import { atFirst, type FieldValue, fact, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /**
  * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the
  * plugin's pages and buttons depend on them.
  */
 export class PluginRecords {
-  readonly #objects: WantedObjects;
+  readonly #objects: DesiredObjects;
   readonly #place: ClusterInPlan;
   readonly #cluster: Cluster;
   /** ID of the cluster's Proxmox endpoint in the plugin. */
@@ -26,7 +26,7 @@ export class PluginRecords {
   readonly #storages = new Map<string, Ref>();
   readonly #guests = new Map<number, { readonly ref: Ref; readonly guest: Guest }>();
 
-  constructor(place: ClusterInPlan, endpoint: number, objects: WantedObjects, overwrite: OverwriteFlags) {
+  constructor(place: ClusterInPlan, endpoint: number, objects: DesiredObjects, overwrite: OverwriteFlags) {
     this.#overwrite = overwrite;
     this.#objects = objects;
     this.#place = place;
@@ -261,7 +261,7 @@ export class PluginRecords {
         ? { tags: [syncTag], tagUpkeep: this.#overwrite.storage_tags ? 'always' : 'once' }
         : {}),
       fields: Object.fromEntries(
-        Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>
+        Object.entries(values).flatMap(([field, value]): [string, DesiredField][] =>
           value === undefined ? [] : [[field, toField(field, value, this.#overwrite)]],
         ),
       ),
@@ -278,7 +278,7 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
   ['tar.bz2', 'tbz'],
 ]);
 
-function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): WantedField {
+function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
   // Each configuration may reach the cluster at another address.
   if (name === 'proxmox_link') return atFirst(value);
   if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);

@@ -3,7 +3,7 @@ import { withAdoptionPreview } from './adoptionPreview.ts';
 import { placed } from './clusterSite.ts';
 import { findOrphanedVms, reportOrphanedDevices } from './gone.ts';
 import { findInsideLeftovers } from './insideLeftovers.ts';
-import { inVlan, untagged, vidOf, wantedVlan, withoutVlan } from './interfaceVlans.ts';
+import { inVlan, untagged, vidOf, desiredVlan, withoutVlan } from './interfaceVlans.ts';
 import { type KindFacts, kindFacts, netBoxKinds } from './kinds.ts';
 import { findLeftovers } from './leftovers.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
@@ -22,25 +22,25 @@ import { keepNeeded } from './selection.ts';
 import { findStaleRecords } from './staleRecords.ts';
 import { withFollowedColor, withNotedColors } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
-import { isRef, type Remark, type WantedObject, type WantedObjects } from './wanted.ts';
+import { isRef, type Remark, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Compares the desired objects with NetBox. Each adoption question includes the changes that adopting would cause. */
-export function reconcile(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
-  const plan = new Reconciler(wanted, actual, options).plan();
+export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
+  const plan = new Reconciler(desired, actual, options).plan();
   if (plan.questions.length === 0) return plan;
-  const adopting = new Reconciler(wanted, actual, {
+  const adopting = new Reconciler(desired, actual, {
     ...options,
     adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
   });
   const { changes } = adopting.plan();
   const unanswered = adopting.answered.filter(({ key }) => !options.adopts(key, true));
-  return withAdoptionPreview(plan, unanswered, changes, wanted);
+  return withAdoptionPreview(plan, unanswered, changes, desired);
 }
 
 class Reconciler {
   /** The questions that the options answer. */
   readonly answered: AdoptionQuestion[] = [];
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
   readonly #naming: Naming;
@@ -51,14 +51,14 @@ class Reconciler {
   readonly #remarks: Remark[];
   #unchanged = 0;
 
-  constructor(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions) {
-    this.#wanted = wanted;
+  constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
+    this.#desired = desired;
     this.#actual = actual;
-    this.#matching = new Matching(wanted, actual, options);
+    this.#matching = new Matching(desired, actual, options);
     this.#naming = new Naming(actual, this.#matching);
-    this.#vlans = new VlanMatching(wanted, actual, this.#matching);
-    this.#remarks = [...wanted.remarks];
-    this.#problems = [...wanted.problems];
+    this.#vlans = new VlanMatching(desired, actual, this.#matching);
+    this.#remarks = [...desired.remarks];
+    this.#problems = [...desired.problems];
     for (const [kind, why] of actual.unread)
       if ((kindFacts[kind] as KindFacts).isOptional !== true)
         this.#problems.push({
@@ -69,30 +69,30 @@ class Reconciler {
   }
 
   plan(): NetBoxPlan {
-    const ranked = netBoxKinds.flatMap((kind) => this.#wanted.ofKind(kind));
+    const ranked = netBoxKinds.flatMap((kind) => this.#desired.ofKind(kind));
     // All objects are matched before any is compared, because a field may refer to an object of a later kind.
     for (const kind of netBoxKinds) {
-      for (const object of this.#wanted.ofKind(kind))
+      for (const object of this.#desired.ofKind(kind))
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
-      if (kind === 'ipAddress') matchRenumbered(this.#wanted, this.#actual, this.#matching);
+      if (kind === 'ipAddress') matchRenumbered(this.#desired, this.#actual, this.#matching);
     }
-    const { removals: leftovers, remarks } = findLeftovers(this.#wanted, this.#actual, this.#matching);
-    const diff = new ObjectDiff(this.#wanted, this.#actual, this.#matching, leftovers);
+    const { removals: leftovers, remarks } = findLeftovers(this.#desired, this.#actual, this.#matching);
+    const diff = new ObjectDiff(this.#desired, this.#actual, this.#matching, leftovers);
     for (const object of ranked) this.#compare(object, diff);
     // Shared objects are created only if another change refers to them.
     const changes = keepNeeded(
       this.#changes,
-      ({ action, key }) => action !== 'create' || this.#wanted.get(key)?.isSupport !== true,
+      ({ action, key }) => action !== 'create' || this.#desired.get(key)?.isSupport !== true,
     );
     return {
       changes: [
         ...changes,
         ...retirements(this.#actual, this.#matching),
-        ...findStaleRecords(this.#wanted, this.#actual, this.#matching),
-        ...findInsideLeftovers(this.#wanted, this.#actual, this.#matching, [...changes, ...leftovers]),
+        ...findStaleRecords(this.#desired, this.#actual, this.#matching),
+        ...findInsideLeftovers(this.#desired, this.#actual, this.#matching, [...changes, ...leftovers]),
         ...leftovers,
       ],
-      releases: findReleases(this.#wanted, this.#actual, this.#matching, changes),
+      releases: findReleases(this.#desired, this.#actual, this.#matching, changes),
       questions: [...this.#questions.values()],
       orphans: findOrphanedVms(this.#actual, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],
@@ -107,30 +107,30 @@ class Reconciler {
     };
   }
 
-  #compare(wanted: WantedObject, diff: ObjectDiff): void {
-    const match = this.#matching.of(wanted.key);
+  #compare(desired: DesiredObject, diff: ObjectDiff): void {
+    const match = this.#matching.of(desired.key);
     // VLAN problems are reported on the affected interfaces.
-    if (wanted.kind === 'vlan' && match.state !== 'missing') return;
-    if (match.state === 'found') this.#update(this.#resolved(wanted, match.object), match, diff);
-    else if (match.state === 'missing') this.#create(this.#resolved(wanted, null), match.rejectionRemark, diff);
-    else if (match.state === 'blocked') this.#noteProblem(wanted, match.why);
+    if (desired.kind === 'vlan' && match.state !== 'missing') return;
+    if (match.state === 'found') this.#update(this.#resolved(desired, match.object), match, diff);
+    else if (match.state === 'missing') this.#create(this.#resolved(desired, null), match.rejectionRemark, diff);
+    else if (match.state === 'blocked') this.#noteProblem(desired, match.why);
     else if (match.state === 'skipped')
-      this.#remarks.push({ cluster: wanted.cluster, label: wanted.label, ...match.why });
-    else if (match.state === 'held') this.#noteHeld(wanted);
-    else this.#questions.set(wanted.key, toQuestion(wanted, match.object, match.why));
+      this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.why });
+    else if (match.state === 'held') this.#noteHeld(desired);
+    else this.#questions.set(desired.key, toQuestion(desired, match.object, match.why));
   }
 
   /** Returns the object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
-  #resolved(wanted: WantedObject, actual: ActualObject | null): WantedObject {
-    switch (wanted.kind) {
+  #resolved(desired: DesiredObject, actual: ActualObject | null): DesiredObject {
+    switch (desired.kind) {
       case 'tag':
-        return withFollowedColor(wanted, actual, this.#wanted, this.#matching);
+        return withFollowedColor(desired, actual, this.#desired, this.#matching);
       case 'cluster':
       case 'device':
       case 'vm': {
-        const noted = wanted.kind === 'cluster' ? withNotedColors(wanted, actual, this.#wanted) : wanted;
-        const object = placed(noted, actual, this.#wanted, this.#matching);
-        const { name, why } = this.#naming.nameFor({ ...object, kind: wanted.kind }, actual);
+        const noted = desired.kind === 'cluster' ? withNotedColors(desired, actual, this.#desired) : desired;
+        const object = placed(noted, actual, this.#desired, this.#matching);
+        const { name, why } = this.#naming.nameFor({ ...object, kind: desired.kind }, actual);
         if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, ...why });
         const field = object.fields.name;
         return field === undefined
@@ -138,19 +138,19 @@ class Reconciler {
           : { ...object, fields: { ...object.fields, name: { ...field, value: name } } };
       }
       case 'vlan':
-        return this.#vlans.inItsSite(wanted);
+        return this.#vlans.inItsSite(desired);
       case 'deviceInterface':
       case 'vmInterface':
-        return this.#withVlan(wanted, actual);
+        return this.#withVlan(desired, actual);
       case 'ipAddress':
-        return this.#matching.addresses.resolved(wanted, actual);
+        return this.#matching.addresses.resolved(desired, actual);
       default:
-        return wanted;
+        return desired;
     }
   }
 
-  #withVlan(card: WantedObject, actual: ActualObject | null): WantedObject {
-    const vlan = wantedVlan(card, this.#wanted);
+  #withVlan(card: DesiredObject, actual: ActualObject | null): DesiredObject {
+    const vlan = desiredVlan(card, this.#desired);
     if (vlan === null)
       return actual === null ? card : untagged(card, actual, this.#matching.ownership(actual));
     if (vidOf(actual) === vlan.vid && !this.#leavesVlanBehind(card, actual)) return withoutVlan(card);
@@ -161,7 +161,7 @@ class Reconciler {
   }
 
   /** Whether a guest moves to another cluster with a VLAN that the sync chose for the former one. */
-  #leavesVlanBehind(card: WantedObject, actual: ActualObject | null): boolean {
+  #leavesVlanBehind(card: DesiredObject, actual: ActualObject | null): boolean {
     const owner = this.#matching.objectOf(card.parent);
     return (
       actual !== null &&
@@ -172,18 +172,18 @@ class Reconciler {
   }
 
   /** Counts a deferred object on each adoption question that it depends on. */
-  #noteHeld(object: WantedObject): void {
-    for (let key = object.parent; key !== null; key = this.#wanted.get(key)?.parent ?? null) {
+  #noteHeld(object: DesiredObject): void {
+    for (let key = object.parent; key !== null; key = this.#desired.get(key)?.parent ?? null) {
       const question = this.#questions.get(key);
       if (question !== undefined) this.#questions.set(key, { ...question, waiting: question.waiting + 1 });
     }
   }
 
-  #noteProblem(object: WantedObject, why: Message): void {
+  #noteProblem(object: DesiredObject, why: Message): void {
     this.#problems.push({ cluster: object.cluster, label: object.label, ...why });
   }
 
-  #create(object: WantedObject, rejectionRemark: string | undefined, diff: ObjectDiff): void {
+  #create(object: DesiredObject, rejectionRemark: string | undefined, diff: ObjectDiff): void {
     const lacking = (kindFacts[object.kind] as KindFacts).needs?.find((field) => {
       const value = object.fields[field]?.value;
       return isRef(value) && !isWritable(this.#matching.of(value.ref));
@@ -201,7 +201,7 @@ class Reconciler {
       });
   }
 
-  #update(object: WantedObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
+  #update(object: DesiredObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
     if (match.answered !== undefined) this.answered.push(toQuestion(object, match.object, match.answered));
     const fields = diff.updated(object, match.object, match.isAdopted);
     if (fields.length === 0) this.#unchanged += 1;
@@ -212,25 +212,25 @@ class Reconciler {
   }
 
   #change(
-    { kind, key, cluster, label }: WantedObject,
+    { kind, key, cluster, label }: DesiredObject,
     id: number | null,
     reason: string,
     fields: readonly FieldChange[],
   ): Change {
     const action = id === null ? 'create' : 'update';
-    return { action, kind, key, id, cluster, subject: this.#wanted.subjectOf(key), label, reason, fields };
+    return { action, kind, key, id, cluster, subject: this.#desired.subjectOf(key), label, reason, fields };
   }
 }
 
 function toQuestion(
-  { kind, key, cluster, label }: WantedObject,
+  { kind, key, cluster, label }: DesiredObject,
   { id }: ActualObject,
   origin: string,
 ): AdoptionQuestion {
   return { kind, key, id, cluster, label, origin, waiting: 0, after: null, changes: [] };
 }
 
-function reasonOf({ memory }: WantedObject, actual: ActualObject, isAdopted: boolean): string {
+function reasonOf({ memory }: DesiredObject, actual: ActualObject, isAdopted: boolean): string {
   if (isAdopted) return netboxChangeMessages.adopted();
   const noted = memoryOf(actual);
   if (memory === null) return netboxChangeMessages.differs();

@@ -5,7 +5,7 @@ import type { Matching } from './matching.ts';
 import type { FieldChange } from './plan.ts';
 import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import { vrfOf } from './vrfChoice.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /**
  * Reuses an address object that would be removed from an interface for a new address on the same interface. This
@@ -13,13 +13,13 @@ import type { WantedObject, WantedObjects } from './wanted.ts';
  *
  * All addresses must be matched first, because one that moved to another guest is not available.
  */
-export function matchRenumbered(wanted: WantedObjects, actual: ActualObjects, matching: Matching): void {
-  const fresh = wanted
+export function matchRenumbered(desired: DesiredObjects, actual: ActualObjects, matching: Matching): void {
+  const fresh = desired
     .ofKind('ipAddress')
     .filter(({ key, parent }) => isCertainlyNew(matching.of(key)) && matching.idOf(parent ?? '') !== null);
   if (fresh.length === 0) return;
   const leaving = new Map<unknown, ActualObject[]>();
-  for (const { kind, id } of findLeftovers(wanted, actual, matching).removals) {
+  for (const { kind, id } of findLeftovers(desired, actual, matching).removals) {
     const address = kind === 'ipAddress' && id !== null ? actual.get(kind, id) : undefined;
     if (address === undefined) continue;
     const card = matching.keyOf('vmInterface', Number(fieldOf(address, 'assigned_object_id')));
@@ -44,7 +44,7 @@ export function isRenumbering({ field, before, afterText }: FieldChange): boolea
 }
 
 /** Whether an old address has the same family as the new one, and no status or DNS name that would carry over. */
-function canBecome(former: ActualObject, { fields }: WantedObject): boolean {
+function canBecome(former: ActualObject, { fields }: DesiredObject): boolean {
   return (
     textOf(former, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(

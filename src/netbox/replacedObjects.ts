@@ -14,21 +14,21 @@ import type { Remark } from './wanted.ts';
  * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.
  */
 export function retirements(actual: ActualObjects, matching: Matching): Change[] {
-  return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }): Change[] => {
-    if (!isReplaced || !isWritable(matching.of(wanted.key))) return [];
+  return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }): Change[] => {
+    if (!isReplaced || !isWritable(matching.of(desired.key))) return [];
     const label = textOf(object, 'name');
     const common = {
       action: 'update',
-      cluster: wanted.cluster,
-      subject: wanted.key,
+      cluster: desired.cluster,
+      subject: desired.key,
       label,
-      reason: netboxChangeMessages.replaced({ name: nameOfKey(wanted.key) }),
+      reason: netboxChangeMessages.replaced({ name: nameOfKey(desired.key) }),
     } as const;
     const stored = customValuesOf(object);
     const note = {
       name: label,
       ...(isRecord(stored[memoryField]) ? stored[memoryField] : {}),
-      id: `${wanted.memory?.id}${replacedSuffix}`,
+      id: `${desired.memory?.id}${replacedSuffix}`,
     };
     const custom = { [memoryField]: note, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
     const links =
@@ -60,13 +60,13 @@ function cleared(field: string, after: WrittenValue): FieldChange {
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
 export function duplicateProblems(matching: Matching): Remark[] {
-  return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }) => {
-    const preserved = matching.objectOf(wanted.key);
+  return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
+    const preserved = matching.objectOf(desired.key);
     if (isReplaced || preserved === null) return [];
     const { noun } = kindFacts[object.kind];
     return {
-      cluster: wanted.cluster,
-      label: wanted.label,
+      cluster: desired.cluster,
+      label: desired.label,
       ...netboxFindingMessages.duplicateObject.message({
         kind: noun,
         syncedId: preserved.id,

@@ -23,7 +23,7 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
  * Returns the selected changes and the creations that they refer to. The changes must be in write order, with
  * dependencies first.
  */
-export function keepNeeded(changes: readonly Change[], isWanted: (change: Change) => boolean): Change[] {
+export function keepNeeded(changes: readonly Change[], isSelected: (change: Change) => boolean): Change[] {
   const needed = new Set<string>();
   // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
   // user's choice.
@@ -31,7 +31,7 @@ export function keepNeeded(changes: readonly Change[], isWanted: (change: Change
   const preserved = [...changes].reverse().filter((change) => {
     const isNeeded =
       change.action === 'create' ? needed.has(change.key) : change.kind === 'tag' && hasCluster;
-    if (!isWanted(change) && !isNeeded) return false;
+    if (!isSelected(change) && !isNeeded) return false;
     if (change.key === syncTag) for (const key of discoveryTags) needed.add(key);
     hasCluster ||= change.kind === 'cluster';
     for (const { field, after } of change.fields) {

@@ -1,6 +1,6 @@
 import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
-import { atFirst, type Ref, type WantedObjects } from './wanted.ts';
+import { atFirst, type Ref, type DesiredObjects } from './wanted.ts';
 
 /** The tag on every object that the sync creates. List requests filter by it. */
 export const syncTag = 'tag:proxbox';
@@ -50,11 +50,11 @@ export function tagKey(name: string): string {
 
 /** Builds the types, roles and tags that all clusters share. Each is created only if another object refers to it. */
 export class SharedObjects {
-  readonly #objects: WantedObjects;
+  readonly #objects: DesiredObjects;
   readonly #colors: ReadonlyMap<string, string>;
 
   /** @param colors the colors of Proxmox tags; if clusters disagree, the first one applies */
-  constructor(objects: WantedObjects, colors: readonly (readonly [tag: string, color: string])[]) {
+  constructor(objects: DesiredObjects, colors: readonly (readonly [tag: string, color: string])[]) {
     this.#objects = objects;
     this.#colors = new Map(colors.map(([tag, color]) => [tagKey(tag), color] as const).reverse());
     // These precede the sync tag because dependencies must come first.
@@ -224,7 +224,7 @@ export class SharedObjects {
     });
   }
 
-  #customField(name: string, fields: Parameters<WantedObjects['add']>[0]['fields']): void {
+  #customField(name: string, fields: Parameters<DesiredObjects['add']>[0]['fields']): void {
     this.#objects.add({
       kind: 'customField',
       key: `customField:${name}`,

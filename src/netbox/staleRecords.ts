@@ -3,7 +3,7 @@ import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The plugin records that can become stale, with their name field and owner field. */
 const leftRecords = {
@@ -18,18 +18,18 @@ const leftRecords = {
  * completely. Records are marked as stale, as the plugin does. Backups have no status and are removed.
  */
 export function findStaleRecords(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   matching: Matching,
 ): Change[] {
-  const clusters = wanted.ofKind('pluginCluster');
-  const ownerOf = (kind: keyof typeof leftRecords, object: ActualObject): WantedObject | undefined => {
+  const clusters = desired.ofKind('pluginCluster');
+  const ownerOf = (kind: keyof typeof leftRecords, object: ActualObject): DesiredObject | undefined => {
     const id = fieldOf(object, leftRecords[kind].ownerField);
     if (leftRecords[kind].ownerField === 'endpoint')
       return clusters.find(({ fields }) => fields.endpoint?.value === id);
-    const vm = wanted.get(matching.keyOf('vm', Number(id)) ?? '');
+    const vm = desired.get(matching.keyOf('vm', Number(id)) ?? '');
     return kind === 'snapshot'
-      ? wanted.get(`vmState:${vm?.memory?.id}`)
+      ? desired.get(`vmState:${vm?.memory?.id}`)
       : clusters.find(({ cluster }) => cluster === vm?.cluster);
   };
   return (Object.keys(leftRecords) as (keyof typeof leftRecords)[]).flatMap((kind) =>
@@ -45,7 +45,7 @@ export function findStaleRecords(
           key: `${kind}#${object.id}`,
           id: object.id,
           cluster: owner.cluster,
-          subject: wanted.subjectOf(owner.key),
+          subject: desired.subjectOf(owner.key),
           label: textOf(object, leftRecords[kind].name),
           reason: netboxChangeMessages.deletedInProxmox(),
           fields: isRemoved

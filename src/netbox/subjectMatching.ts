@@ -25,12 +25,12 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { fieldOf, hasSyncTag, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
 export interface Displaced {
   readonly object: ActualObject;
-  readonly wanted: WantedObject;
+  readonly desired: DesiredObject;
   /** True if it represents something else, false if it is a duplicate. */
   readonly isReplaced: boolean;
 }
@@ -43,7 +43,7 @@ export interface Displaced {
 export class SubjectMatching {
   readonly identities: Identities;
   readonly evidence: Evidence;
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #options: MatchOptions;
   readonly #matches = new Map<string, Match>();
@@ -51,15 +51,15 @@ export class SubjectMatching {
   readonly #claimed = new Set<ActualObject>();
   readonly #displaced = new Map<ActualObject, Displaced>();
 
-  constructor(wanted: WantedObjects, actual: ActualObjects, options: MatchOptions) {
-    this.#wanted = wanted;
+  constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
+    this.#desired = desired;
     this.#actual = actual;
     this.#options = options;
-    this.identities = new Identities(wanted, actual);
+    this.identities = new Identities(desired, actual);
     this.evidence = new Evidence(actual);
     for (const kind of notedKinds) {
-      const step = (search: (object: WantedObject) => Match | null): void => {
-        for (const object of wanted.ofKind(kind))
+      const step = (search: (object: DesiredObject) => Match | null): void => {
+        for (const object of desired.ofKind(kind))
           if (!this.#matches.has(object.key)) this.#settle(object, search(object));
       };
       step((object) => (actual.unread.has(kind) || !isWritable(this.of(object.parent)) ? held : null));
@@ -69,7 +69,7 @@ export class SubjectMatching {
       if (kind === 'vm') this.#matchMoved(step);
       step((object) => this.#hidden(object));
       for (const clue of cluesFor(kind, {
-        wanted,
+        desired,
         actual,
         evidence: this.evidence,
         identities: this.identities,
@@ -106,17 +106,17 @@ export class SubjectMatching {
   /** Returns the keys of the cluster in an object's source info and of the cluster that contains it in NetBox. */
   #clustersOf(object: ActualObject): string[] {
     const id = fieldOf(object, 'cluster');
-    const containing = this.#wanted
+    const containing = this.#desired
       .ofKind('cluster')
       .find(({ key }) => id !== null && this.#idOf(key) === id);
     return [memoryOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter((key) => key != null);
   }
 
   #exists(key: string): boolean {
-    return this.#wanted.has(key) || this.#wanted.excluded.has(key);
+    return this.#desired.has(key) || this.#desired.excluded.has(key);
   }
 
-  #settle({ key }: WantedObject, match: Match | null): void {
+  #settle({ key }: DesiredObject, match: Match | null): void {
     if (match === null) return;
     this.#matches.set(key, match);
     if ('object' in match) this.#claimed.add(match.object);
@@ -127,7 +127,7 @@ export class SubjectMatching {
     return match.state === 'found' ? match.object.id : null;
   }
 
-  #mappingOf({ key }: WantedObject): number | string | undefined {
+  #mappingOf({ key }: DesiredObject): number | string | undefined {
     return this.#options.mappings.get(nameOfKey(key));
   }
 
@@ -142,10 +142,10 @@ export class SubjectMatching {
     );
   }
 
-  #mapped(kind: NotedKind, wanted: WantedObject): Match | null {
-    const target = this.#mappingOf(wanted);
+  #mapped(kind: NotedKind, desired: DesiredObject): Match | null {
+    const target = this.#mappingOf(desired);
     if (target === undefined || target === newObject) return null;
-    const noted = this.identities.noted(wanted.key);
+    const noted = this.identities.noted(desired.key);
     const candidates = this.#actual
       .all(kind)
       .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
@@ -163,51 +163,51 @@ export class SubjectMatching {
         state: 'blocked',
         why: netboxFindingMessages.mappingInUse.message(params),
       };
-    for (const former of noted) this.#displaced.set(former, { object: former, wanted, isReplaced: true });
+    for (const former of noted) this.#displaced.set(former, { object: former, desired, isReplaced: true });
     return found(object, memoryOf(object) === null && !this.evidence.wasCreatedBySync(object));
   }
 
   /** Matches by the object's source info, or by a link in the plugin. */
-  #identified(kind: NotedKind, wanted: WantedObject): Match | null {
-    const clusterId = this.#idOf(wanted.parent);
-    const noted = this.identities.noted(wanted.key);
+  #identified(kind: NotedKind, desired: DesiredObject): Match | null {
+    const clusterId = this.#idOf(desired.parent);
+    const noted = this.identities.noted(desired.key);
     const member =
-      clusterId === null ? [] : this.identities.members(kind, clusterId, ownName(wanted.memory?.id ?? ''));
-    const others = [...member, this.identities.linked(wanted) ?? []]
+      clusterId === null ? [] : this.identities.members(kind, clusterId, ownName(desired.memory?.id ?? ''));
+    const others = [...member, this.identities.linked(desired) ?? []]
       .flat()
       .filter((one) => this.#isFree(one));
     const candidates = [
       ...new Set([...noted, ...(noted.length > 0 ? member.filter((one) => this.#isFree(one)) : others)]),
     ].filter((object) => !this.#claimed.has(object));
     const verdicts = candidates.map((object): Verdict => {
-      const verdict = kind === 'vm' ? verdictInPlace(this.#resemblance(wanted, object)) : 'same';
-      return verdict === 'likely' && this.#mappingOf(wanted) === newObject ? 'different' : verdict;
+      const verdict = kind === 'vm' ? verdictInPlace(this.#resemblance(desired, object)) : 'same';
+      return verdict === 'likely' && this.#mappingOf(desired) === newObject ? 'different' : verdict;
     });
     const index = verdicts.includes('same') ? verdicts.indexOf('same') : verdicts.indexOf('likely');
     for (const [place, object] of candidates.entries())
       if (place !== index)
-        this.#displaced.set(object, { object, wanted, isReplaced: verdicts[place] !== 'same' });
+        this.#displaced.set(object, { object, desired, isReplaced: verdicts[place] !== 'same' });
     const object = candidates[index];
     if (object === undefined) return null;
     if (verdicts[index] === 'likely')
-      return this.#requestAdoption(wanted, object, netboxChangeMessages.originOtherUuid());
+      return this.#requestAdoption(desired, object, netboxChangeMessages.originOtherUuid());
     // Without the guest's configuration, a new name could also indicate a new guest.
     if (
       kind === 'vm' &&
-      wanted.identity === null &&
-      wanted.memory?.name !== '' &&
-      !this.#resemblance(wanted, object).name
+      desired.identity === null &&
+      desired.memory?.name !== '' &&
+      !this.#resemblance(desired, object).name
     )
       return held;
     return found(object, memoryOf(object) === null && !hasSyncTag(object));
   }
 
   /** Matches guests that were previously synced under another cluster or VMID. */
-  #matchMoved(step: (search: (guest: WantedObject) => Match | null) => void): void {
+  #matchMoved(step: (search: (guest: DesiredObject) => Match | null) => void): void {
     const byUuid = new MultiMap<unknown, ActualObject>();
     for (const vm of this.#actual.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
     const isCandidate = (vm: ActualObject): boolean => memoryOf(vm) !== null && this.#isFree(vm);
-    const withVerdict = (guest: WantedObject, verdict: Verdict): ActualObject | undefined =>
+    const withVerdict = (guest: DesiredObject, verdict: Verdict): ActualObject | undefined =>
       [
         ...byUuid.get(guest.identity?.uuid ?? null),
         ...this.evidence
@@ -233,20 +233,20 @@ export class SubjectMatching {
     });
   }
 
-  #verdictElsewhere(guest: WantedObject, vm: ActualObject): Verdict {
+  #verdictElsewhere(guest: DesiredObject, vm: ActualObject): Verdict {
     const similarity = this.#resemblance(guest, vm);
     if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(similarity);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
     return verdictOfUnreadCluster(similarity, this.identities.nameOf(vm) === ownName(guest.key));
   }
 
-  #resemblance(guest: WantedObject, vm: ActualObject) {
+  #resemblance(guest: DesiredObject, vm: ActualObject) {
     return resemblance(guest, vm, this.evidence.macsOfVm(vm.id));
   }
 
   /** Blocks an object whose parts are in NetBox under an owner that the token's permission hides. */
-  #hidden(wanted: WantedObject): Match | null {
-    const owner = this.hintedOwners(wanted).find(({ kind, id }) => this.#actual.isHidden(kind, id));
+  #hidden(desired: DesiredObject): Match | null {
+    const owner = this.hintedOwners(desired).find(({ kind, id }) => this.#actual.isHidden(kind, id));
     if (owner === undefined) return null;
     return {
       state: 'blocked',
@@ -259,7 +259,7 @@ export class SubjectMatching {
   }
 
   /** Returns the devices or VMs whose parts match a desired object, whether or not they were read. */
-  hintedOwners({ kind, label, identity }: WantedObject) {
+  hintedOwners({ kind, label, identity }: DesiredObject) {
     const macs = identity?.macs ?? [];
     return [
       ...this.evidence.withMacs(macs),
@@ -276,7 +276,7 @@ export class SubjectMatching {
   }
 
   #likely(
-    wanted: WantedObject,
+    desired: DesiredObject,
     candidates: readonly ActualObject[],
     describe: Clue['describe'],
   ): Match | null {
@@ -284,17 +284,17 @@ export class SubjectMatching {
     if (object === undefined) return null;
     const memory = memoryOf(object);
     if (memory !== null)
-      return this.#requestAdoption(wanted, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
-    const hasSameName = isSameName(textOf(object, 'name'), wanted.label);
+      return this.#requestAdoption(desired, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
+    const hasSameName = isSameName(textOf(object, 'name'), desired.label);
     if (hasSameName && this.evidence.wasCreatedBySync(object)) return found(object);
     return this.#requestAdoption(
-      wanted,
+      desired,
       object,
       hasSameName ? netboxChangeMessages.originManual() : describe({ name: textOf(object, 'name') }),
     );
   }
 
-  #requestAdoption({ key }: WantedObject, object: ActualObject, why: string): Match {
+  #requestAdoption({ key }: DesiredObject, object: ActualObject, why: string): Match {
     return this.#options.adopts(key, true)
       ? { state: 'found', object, isAdopted: memoryOf(object) === null, answered: why }
       : { state: 'question', object, why };

@@ -1,7 +1,7 @@
 import type { Matching } from './matching.ts';
 import { memoryOf, type ActualObject, textOf } from './present.ts';
 import { noColor, tagDescription, tagKey } from './sharedObjects.ts';
-import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
+import { fact, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /*
  * NetBox does not show who chose a tag's color. Each cluster therefore records the colors that its tags had in
@@ -10,11 +10,11 @@ import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */
 export function withFollowedColor(
-  tag: WantedObject,
+  tag: DesiredObject,
   actual: ActualObject | null,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   matching: Matching,
-): WantedObject {
+): DesiredObject {
   const { slug, color } = tag.fields;
   if (actual === null || color === undefined) return tag;
   const name = String(slug?.value);
@@ -22,7 +22,7 @@ export function withFollowedColor(
     textOf(actual, 'color') === noColor && textOf(actual, 'description') === tagDescription;
   const isOurs =
     isUncolored ||
-    wanted.ofKind('cluster').some(({ key, memory }) => {
+    desired.ofKind('cluster').some(({ key, memory }) => {
       const match = matching.of(key);
       const last = match.state === 'found' ? memoryOf(match.object)?.colors?.[name] : undefined;
       return last === textOf(actual, 'color') && memory?.colors?.[name] === color.value;
@@ -35,15 +35,15 @@ export function withFollowedColor(
  * recorded one.
  */
 export function withNotedColors(
-  cluster: WantedObject,
+  cluster: DesiredObject,
   actual: ActualObject | null,
-  wanted: WantedObjects,
-): WantedObject {
+  desired: DesiredObjects,
+): DesiredObject {
   const { memory } = cluster;
   const last = actual === null ? undefined : memoryOf(actual)?.colors;
   if (memory === null || last === undefined) return cluster;
   const current = Object.entries(memory.colors ?? {}).filter(
-    ([slug]) => !Object.hasOwn(last, slug) || wanted.has(tagKey(slug)),
+    ([slug]) => !Object.hasOwn(last, slug) || desired.has(tagKey(slug)),
   );
   return { ...cluster, memory: { ...memory, colors: { ...last, ...Object.fromEntries(current) } } };
 }

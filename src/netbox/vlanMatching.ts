@@ -3,7 +3,7 @@ import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, isRecord, type ActualObject, type ActualObjects } from './present.ts';
-import { isRef, type Ref, type WantedObject, type WantedObjects } from './wanted.ts';
+import { isRef, type Ref, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** How closely a VLAN's scope matches a cluster, best first. */
 const fits = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
@@ -21,21 +21,21 @@ interface Place {
  * then the global scope. NetBox accepts duplicates, so no VLAN is created if the match is ambiguous.
  */
 export class VlanMatching {
-  readonly #wanted: WantedObjects;
+  readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
   /** Keys of the VLANs that this plan makes, by site, tenant and number. */
   readonly #made = new Map<string, string>();
   readonly #sameAs = new Map<string, string>();
 
-  constructor(wanted: WantedObjects, actual: ActualObjects, matching: Matching) {
-    this.#wanted = wanted;
+  constructor(desired: DesiredObjects, actual: ActualObjects, matching: Matching) {
+    this.#desired = desired;
     this.#actual = actual;
     this.#matching = matching;
   }
 
   /** Searches for a VLAN. Clusters and devices must be matched first. */
-  search(vlan: WantedObject): Match {
+  search(vlan: DesiredObject): Match {
     // Every interface has its VLAN already.
     if (!this.#actual.wasRequested('vlan')) return { state: 'held' };
     const vid = vlan.fields.vid?.value;
@@ -73,19 +73,19 @@ export class VlanMatching {
   }
 
   /** Returns a new VLAN in its cluster's site. For a cluster without a site it is global, as NetBox requires. */
-  inItsSite(vlan: WantedObject): WantedObject {
+  inItsSite(vlan: DesiredObject): DesiredObject {
     const { site } = this.#placeOf(vlan);
     const field = vlan.fields.site;
     if (field === undefined) return vlan;
-    const isInSite = clusterSite(vlan.parent ?? '', this.#wanted, this.#matching) !== null;
+    const isInSite = clusterSite(vlan.parent ?? '', this.#desired, this.#matching) !== null;
     const value = isInSite ? (site ?? field.value) : null;
     return { ...vlan, fields: { ...vlan.fields, site: { ...field, value } } };
   }
 
-  #placeOf(vlan: WantedObject): Place {
+  #placeOf(vlan: DesiredObject): Place {
     const match = this.#matching.of(vlan.parent ?? '');
     const cluster = match.state === 'found' ? match.object : null;
-    const chosen = memberSite(vlan.parent ?? '', this.#wanted, this.#matching);
+    const chosen = memberSite(vlan.parent ?? '', this.#desired, this.#matching);
     const site = isRef(chosen) ? this.#matching.idOf(chosen.ref) : chosen;
     const tenant = vlan.fields.tenant?.value ?? (cluster === null ? null : fieldOf(cluster, 'tenant'));
     return { site, cluster, tenant };

@@ -1,5 +1,5 @@
 import { syncTag } from './sharedObjects.ts';
-import { atFirst, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
+import { atFirst, fact, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /** The properties of a cluster that its VLANs depend on. */
 export interface VlanPlace {
@@ -7,15 +7,15 @@ export interface VlanPlace {
   readonly ref: Ref;
   readonly site: Ref;
   /** The tenant field for new objects in the cluster. */
-  readonly owner: Readonly<Record<string, WantedField>>;
+  readonly owner: Readonly<Record<string, DesiredField>>;
 }
 
 /** Adds the desired VLAN of an interface. Returns the field that refers to it, or no field for an untagged interface. */
 export function addVlan(
   vid: number | null,
   place: VlanPlace,
-  objects: WantedObjects,
-): Readonly<Record<string, WantedField>> {
+  objects: DesiredObjects,
+): Readonly<Record<string, DesiredField>> {
   if (vid === null) return {};
   const vlan = objects.add({
     kind: 'vlan',

@@ -4,7 +4,7 @@ import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { Match } from './match.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import type { WantedObject } from './wanted.ts';
+import type { DesiredObject } from './wanted.ts';
 
 /** ID of a VRF, or `null` for the global table. */
 export type VrfId = number | null;
@@ -28,7 +28,7 @@ export class VrfChoice {
   }
 
   /** Returns the configured VRF, `undefined` if there is none, or a blocking match if it cannot be resolved. */
-  configured({ vrfName }: WantedObject): VrfId | Match | undefined {
+  configured({ vrfName }: DesiredObject): VrfId | Match | undefined {
     if (vrfName == null) return vrfName;
     const [vrf, other] = this.#actual
       .all('vrf')
@@ -52,7 +52,7 @@ export class VrfChoice {
    * @param existing address objects for the same host
    */
   choose(
-    address: WantedObject,
+    address: DesiredObject,
     card: ActualObject | null,
     existing: readonly ActualObject[],
   ): VrfId | Match {

@@ -22,7 +22,7 @@ export type FieldValue = Scalar | Ref | readonly string[];
  */
 export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
 
-export interface WantedField {
+export interface DesiredField {
   readonly value: FieldValue;
   readonly upkeep: Upkeep;
   /** True if Proxmox is the source of truth. Other fields are not written on manually entered objects. */
@@ -60,7 +60,7 @@ export interface Identity {
 }
 
 /** The desired state of one NetBox object. */
-export interface WantedObject {
+export interface DesiredObject {
   readonly kind: NetBoxKind;
   /** Identifies the object in the plan by its kind and its Proxmox path. */
   readonly key: string;
@@ -70,7 +70,7 @@ export interface WantedObject {
   readonly parent: string | null;
   /** The display name. */
   readonly label: string;
-  readonly fields: Readonly<Record<string, WantedField>>;
+  readonly fields: Readonly<Record<string, DesiredField>>;
   /** Keys of the required tags. Other tags are left unchanged. */
   readonly tags: readonly string[];
   readonly tagUpkeep: Upkeep;
@@ -97,8 +97,8 @@ export interface Remark extends Message {
 }
 
 /** The desired objects by key, in insertion order. */
-export class WantedObjects {
-  readonly #objects = new Map<string, WantedObject>();
+export class DesiredObjects {
+  readonly #objects = new Map<string, DesiredObject>();
   readonly #keysByKind = new MultiMap<NetBoxKind, string>();
   readonly remarks: Remark[] = [];
   /** Objects that could not be compared, and therefore must not be reported as up to date. */
@@ -117,7 +117,7 @@ export class WantedObjects {
   }
 
   /** Adds an object unless its key already exists, and returns a reference to it. */
-  add(object: Pick<WantedObject, 'kind' | 'key' | 'label' | 'fields'> & Partial<WantedObject>): Ref {
+  add(object: Pick<DesiredObject, 'kind' | 'key' | 'label' | 'fields'> & Partial<DesiredObject>): Ref {
     if (!this.#objects.has(object.key)) {
       this.#keysByKind.add(object.kind, object.key);
       this.#objects.set(object.key, {
@@ -138,7 +138,7 @@ export class WantedObjects {
   }
 
   /** Adds or replaces fields of an object that was added before. */
-  amend(key: string, fields: Readonly<Record<string, WantedField>>): void {
+  amend(key: string, fields: Readonly<Record<string, DesiredField>>): void {
     const object = this.#objects.get(key);
     if (object !== undefined) this.#objects.set(key, { ...object, fields: { ...object.fields, ...fields } });
   }
@@ -155,15 +155,15 @@ export class WantedObjects {
     return this.#objects.has(key);
   }
 
-  get(key: string): WantedObject | undefined {
+  get(key: string): DesiredObject | undefined {
     return this.#objects.get(key);
   }
 
-  all(): readonly WantedObject[] {
+  all(): readonly DesiredObject[] {
     return [...this.#objects.values()];
   }
 
-  ofKind(kind: NetBoxKind): readonly WantedObject[] {
+  ofKind(kind: NetBoxKind): readonly DesiredObject[] {
     return this.#keysByKind.get(kind).flatMap((key) => this.#objects.get(key) ?? []);
   }
 
@@ -188,27 +188,27 @@ export class WantedObjects {
 }
 
 /** Returns a field for which Proxmox is the source of truth. */
-export function fact(value: FieldValue): WantedField {
+export function fact(value: FieldValue): DesiredField {
   return { value, upkeep: 'always', isFact: true };
 }
 
 /** Returns a field that is set only when the object is created. */
-export function atFirst(value: FieldValue): WantedField {
+export function atFirst(value: FieldValue): DesiredField {
   return { value, upkeep: 'once', isFact: false };
 }
 
 /** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
-export function overwritable(overwrites: boolean, value: FieldValue): WantedField {
+export function overwritable(overwrites: boolean, value: FieldValue): DesiredField {
   return { value, upkeep: overwrites ? 'always' : 'once', isFact: false };
 }
 
 /** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */
-export function owned(value: FieldValue): WantedField {
+export function owned(value: FieldValue): DesiredField {
   return { value, upkeep: 'ifOurs', isFact: false };
 }
 
 /** Returns a field that is set only while it is empty. */
-export function whereEmpty(value: FieldValue): WantedField {
+export function whereEmpty(value: FieldValue): DesiredField {
   return { value, upkeep: 'ifEmpty', isFact: true };
 }
 

@@ -6,11 +6,11 @@ import { PluginRecords } from './pluginObjects.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { SharedObjects } from './sharedObjects.ts';
 import type { FleetSource } from './source.ts';
-import { WantedObjects } from './wanted.ts';
+import { DesiredObjects } from './wanted.ts';
 
 /** Builds the desired NetBox objects for these clusters. Clusters without current data are skipped. */
-export function wantedObjects(source: FleetSource, general: NetBoxSettings): WantedObjects {
-  const objects = new WantedObjects(general.excludePrefixes);
+export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings): DesiredObjects {
+  const objects = new DesiredObjects(general.excludePrefixes);
   const shared = new SharedObjects(
     objects,
     source.records.clusters.flatMap(({ key }) => [...(source.tagColors.get(key) ?? [])]),

@@ -299,14 +299,14 @@ export class RowScanner {
     return parsed(body.toString('latin1', start, at));
   }
 
-  #takes(wanted: number): boolean {
-    if (this.#body[this.#at] !== wanted) return false;
+  #takes(expected: number): boolean {
+    if (this.#body[this.#at] !== expected) return false;
     this.#at += 1;
     return true;
   }
 
-  #expect(wanted: number): void {
-    if (!this.#takes(wanted)) throw otherForm;
+  #expect(expected: number): void {
+    if (!this.#takes(expected)) throw otherForm;
   }
 }
 

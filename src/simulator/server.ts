@@ -94,9 +94,9 @@ export class NodeListener {
   /** Opens or closes the listener according to the node's power and the active faults. */
   update(): Promise<void> {
     this.#consoles.step();
-    const wanted = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
-    if (wanted !== this.#wanted) {
-      this.#wanted = wanted;
+    const requested = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
+    if (requested !== this.#wanted) {
+      this.#wanted = requested;
       this.#working = this.#working
         .catch(() => undefined)
         .then(() => (this.#wanted ? this.#open() : this.#close()));

@@ -37,8 +37,8 @@ const measures = {
   activation: measureActivation,
   fleet: measureFleetSize,
 };
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => !Object.hasOwn(measures, name));
+const selected = process.argv.slice(2);
+const unknown = selected.filter((name) => !Object.hasOwn(measures, name));
 if (unknown.length > 0) {
   console.error(
     `bench: no ${unknown.join(', ')}. There are ${Object.keys(measures).join(', ')}; none named: all.`,
@@ -47,7 +47,7 @@ if (unknown.length > 0) {
 }
 const figures: Figure[] = [];
 for (const [name, measure] of Object.entries(measures))
-  if (wanted.length === 0 || wanted.includes(name)) figures.push(...(await measure()));
+  if (selected.length === 0 || selected.includes(name)) figures.push(...(await measure()));
 for (const { name, value, unit, goal } of figures) {
   const shown = `${Number(value.toFixed(value < 10 ? 2 : 0))} ${unit}`;
   console.log(

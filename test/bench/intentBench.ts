@@ -193,9 +193,9 @@ async function measureKeys(store: Awaited<ReturnType<typeof openStore>>): Promis
   const ring = new KeyRing({ keys: store.keys, clock: systemClock, logger: nullLogger });
   await ring.start();
   const by = { actor: 'bench', keyId: null };
-  const wanted = { actor: 'mira', label: null, permissions: ['view'] as const, expiresAtMs: null };
-  for (let index = 0; index < 200; index += 1) await store.keys.create(wanted, by);
-  const { key: own } = await store.keys.create(wanted, by);
+  const selected = { actor: 'mira', label: null, permissions: ['view'] as const, expiresAtMs: null };
+  for (let index = 0; index < 200; index += 1) await store.keys.create(selected, by);
+  const { key: own } = await store.keys.create(selected, by);
   await ring.refresh();
   const each = async (isFresh: boolean): Promise<number> => {
     const count = 2_000;

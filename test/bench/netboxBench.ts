@@ -151,7 +151,7 @@ async function measureKills(): Promise<Figure> {
     ).flat().length;
   const whole = await startStandIn();
   const { sent } = await updateFleet(whole, fleet);
-  const wanted = await count(whole);
+  const selected = await count(whole);
   await whole.stop();
   let differences = 0;
   for (let kill = 0; kill < kills; kill += 1) {
@@ -166,7 +166,7 @@ async function measureKills(): Promise<Figure> {
     await updateFleet(netbox, fleet).catch(() => undefined);
     standIn.interfere = () => null;
     await updateFleet(netbox, fleet);
-    differences += Math.abs((await count(netbox)) - wanted);
+    differences += Math.abs((await count(netbox)) - selected);
     await netbox.stop();
   }
   return {

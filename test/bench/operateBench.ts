@@ -37,10 +37,10 @@ export async function measureOperate(): Promise<Figure[]> {
         through.push(performance.now() - beganMs);
         await ended(service, body as unknown as DispatchedOperation);
       }
-      const wanted = verb === 'start' ? 'running' : 'stopped';
+      const selected = verb === 'start' ? 'running' : 'stopped';
       await eventually(
         () => proxmox.get(`${guest.path}/status/current`),
-        () => service.guest(251)?.status === wanted,
+        () => service.guest(251)?.status === selected,
       );
     }
     return [

@@ -47,13 +47,13 @@ describe('consoles in the running workbench', function () {
     await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
   };
   const shows = (expected: RegExp): Promise<void> => terminalText(workbench, expected);
-  const lit = async (frame: Frame, isWanted: (count: number) => boolean): Promise<number> => {
+  const lit = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
     let count = 0;
     await waitUntil(
       'the screen to change',
       async () => {
         count = Number(await frame.evaluate(litDots));
-        if (!isWanted(count)) throw new Error(`${count} pixels are lit`);
+        if (!isExpected(count)) throw new Error(`${count} pixels are lit`);
         return true;
       },
       waitMs,

@@ -46,10 +46,10 @@ describe('polling', () => {
   it('pauses when the tree is hidden, and resumes for the status bar item', async () => {
     const { quorumItem } = parts;
     await vscode.commands.executeCommand('workbench.view.explorer');
-    const waitFor = (wanted: string): Promise<true> =>
+    const waitFor = (expected: string): Promise<true> =>
       eventually(
-        `the connection to be ${wanted}`,
-        () => (stateKind() === wanted ? true : undefined),
+        `the connection to be ${expected}`,
+        () => (stateKind() === expected ? true : undefined),
         stateKind,
       );
     await waitFor('idle');

@@ -72,7 +72,7 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
   const aggregator = await startAggregator(settings, launch);
   const lab = new Lab({ pve, settings, layout }, aggregator, signal);
   const options = { results, signal, grep: flags.grep, title: `PVE ${layout.version}` };
-  const isWanted = (file: string): boolean =>
+  const isSelected = (file: string): boolean =>
     (selected.length === 0 || selected.includes(file)) && !without.includes(path.basename(file, '.test.ts'));
   try {
     await lab.aggregator.ok('PATCH', '/intent/settings', {
@@ -80,8 +80,8 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
       netbox_to_proxmox_typed_confirmation: writesPhrase,
       endpoints: [{ cluster: settings.clusterName, allow_writes: true }],
     });
-    await runFilesConcurrently(filesIn('guests').filter(isWanted), lab, options);
-    const clusterWide = filesIn('cluster').filter(isWanted);
+    await runFilesConcurrently(filesIn('guests').filter(isSelected), lab, options);
+    const clusterWide = filesIn('cluster').filter(isSelected);
     if (mode === 'cluster' && clusterWide.length > 0 && !signal.aborted)
       process.stdout.write('  Starting the cluster-wide tests\n');
     for (const file of clusterWide) await runFile(file, lab, options);

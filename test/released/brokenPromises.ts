@@ -42,11 +42,11 @@ function narrowedLimits(was: readonly string[], is: readonly string[]): string[]
 const isLimit = (type: string): boolean => /^m(in|ax)\w+=/.test(type);
 
 /** Whether a consumer of the accepted types can handle the offered type. */
-const fits = (offered: string, wanted: readonly string[]): boolean =>
-  wanted.includes(offered) ||
-  wanted.includes('anything') ||
-  (offered === 'integer' && wanted.includes('number')) ||
-  (offered.startsWith('"') && wanted.includes('string'));
+const fits = (offered: string, accepted: readonly string[]): boolean =>
+  accepted.includes(offered) ||
+  accepted.includes('anything') ||
+  (offered === 'integer' && accepted.includes('number')) ||
+  (offered.startsWith('"') && accepted.includes('string'));
 
 /** Removes the permissions that the release did not know from a route's list. */
 function amongKnown(line: string, known: ReadonlySet<string>): string {

@@ -30,12 +30,12 @@ const step = (verb: string, vmid: number, options: object = {}) => ({ verb, vmid
 /** Returns helpers that run operations with the key `operator`. */
 function operator(running: RunningStore, keys: Record<string, string>) {
   const call = successfulCalls(running, keys);
-  const runWhen = (run: string, isWanted: (body: Answer['body']) => unknown) =>
+  const runWhen = (run: string, isMet: (body: Answer['body']) => unknown) =>
     waitUntil(
       `the run ${run}`,
       async () => {
         const body = await call('operator', 'GET', `/intent/runs/${run}`);
-        return isWanted(body) ? body : undefined;
+        return isMet(body) ? body : undefined;
       },
       deadlineMs,
     );

@@ -132,8 +132,8 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
   const admin = filled.keys.admin ?? '';
   const people: (readonly [string, string])[] = [['nobody', '']];
   for (const permission of permissions) {
-    const wanted = { actor: `only ${permission}`, permissions: [...new Set(['view', permission])] };
-    const made = await running.ask(admin, 'POST', '/auth/keys', wanted);
+    const keyRequest = { actor: `only ${permission}`, permissions: [...new Set(['view', permission])] };
+    const made = await running.ask(admin, 'POST', '/auth/keys', keyRequest);
     people.push([permission, made.body.raw_key]);
   }
   const bodies = harmless(filled);

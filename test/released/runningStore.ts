@@ -156,14 +156,14 @@ function byId(rows: readonly Row[], id: string, without: readonly string[] = [])
 }
 
 /** Returns one sentence for each expected value that is missing or different. Additional values are allowed. */
-export function losses(wanted: unknown, found: unknown, place = ''): string[] {
-  if (typeof wanted === 'object' && wanted !== null && typeof found === 'object' && found !== null) {
-    return Object.entries(wanted).flatMap(([name, value]) => {
+export function losses(expected: unknown, found: unknown, place = ''): string[] {
+  if (typeof expected === 'object' && expected !== null && typeof found === 'object' && found !== null) {
+    return Object.entries(expected).flatMap(([name, value]) => {
       const at = place === '' ? name : `${place} › ${name}`;
       return name in found ? losses(value, (found as Row)[name], at) : [`${at} is gone`];
     });
   }
-  return Object.is(wanted, found)
+  return Object.is(expected, found)
     ? []
-    : [`${place} was ${JSON.stringify(wanted)} and is ${JSON.stringify(found)}`];
+    : [`${place} was ${JSON.stringify(expected)} and is ${JSON.stringify(found)}`];
 }

@@ -46,9 +46,9 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         const [reported] = (await eventually(changeRequest.ends, (found) => found !== null)) ?? [];
         board?.set({ kind: 'none' });
         assert.deepEqual(faults.list, [], what);
-        const wanted = isDone() ? 'done' : 'refused';
-        if (reported?.outcome !== wanted || isDone() !== (fault === null || fault === 'lostReply'))
-          wrong.push(`${what}: ${reported?.outcome} (${reported?.message}), and it is ${wanted}`);
+        const desired = isDone() ? 'done' : 'refused';
+        if (reported?.outcome !== desired || isDone() !== (fault === null || fault === 'lostReply'))
+          wrong.push(`${what}: ${reported?.outcome} (${reported?.message}), and it is ${desired}`);
       }
       assert.deepEqual(wrong, []);
     });
@@ -75,13 +75,13 @@ function everyNote(service: IntentService): Readonly<Record<string, Noted>> {
   } as const;
   const ruleOptions = { type: 'node-affinity', resources: ['vm:1021'], nodes: [{ name: 'px-05' }] };
   const disarmed = (): boolean => prod.store.managerStatus?.disarm?.state === 'disarmed';
-  const disarm = async (isWanted: boolean): Promise<void> => {
+  const disarm = async (isDesired: boolean): Promise<void> => {
     const { behaviour } = service.simulator.world.cluster('prod');
-    if (disarmed() === isWanted) return;
-    if (isWanted) behaviour.disarm('freeze', Date.now());
+    if (disarmed() === isDesired) return;
+    if (isDesired) behaviour.disarm('freeze', Date.now());
     else behaviour.arm(Date.now());
     await until(
-      () => disarmed() === isWanted && (isWanted || prod.store.managerStatus?.disarm === undefined),
+      () => disarmed() === isDesired && (isDesired || prod.store.managerStatus?.disarm === undefined),
     );
   };
   return {

@@ -151,10 +151,10 @@ export async function until(isMet: () => boolean): Promise<void> {
 }
 
 /** Polls until the result meets a condition. The test timeout ends it otherwise. */
-export async function eventually<T>(ask: () => Promise<T>, isWanted: (answer: T) => boolean): Promise<T> {
+export async function eventually<T>(ask: () => Promise<T>, isMet: (answer: T) => boolean): Promise<T> {
   for (;;) {
     const answer = await ask();
-    if (isWanted(answer)) return answer;
+    if (isMet(answer)) return answer;
     await delay(pollIntervalMs);
   }
 }

@@ -219,8 +219,8 @@ describe('answers as a real cluster gives them', () => {
 
 function differences({ status, reason = 'OK', answer }: Recording, result: CallResult): string[] {
   const found: string[] = [];
-  const compare = (what: string, wanted: unknown, got: unknown): void => {
-    const [one, other] = [wanted, got].map((value) => steady(JSON.stringify(value) ?? 'nothing'));
+  const compare = (what: string, expected: unknown, got: unknown): void => {
+    const [one, other] = [expected, got].map((value) => steady(JSON.stringify(value) ?? 'nothing'));
     if (one !== other) found.push(`${what}: ${other} in place of ${one}`);
   };
   compare('status', status, result.status);

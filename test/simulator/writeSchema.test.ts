@@ -102,13 +102,13 @@ describe('parameters of simulated writes', () => {
           if (match === null || match.route.template !== path) continue;
           const { rules } = match.route;
           const body = Object.values(operation.requestBody?.content ?? {})[0]?.schema;
-          const wanted = [
+          const expected = [
             ...Object.entries(body?.properties ?? {}),
             ...(operation.parameters ?? [])
               .filter((parameter) => parameter.in === 'query')
               .map(({ name, schema }): [string, Schema] => [name, schema]),
           ];
-          for (const [name, schema] of wanted) {
+          for (const [name, schema] of expected) {
             if (notOffered.test(name)) continue;
             seen += 1;
             const label = `${method} ${path} ${name}`;

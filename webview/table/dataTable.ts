@@ -198,7 +198,7 @@ export class DataTable {
   }
 
   #applyOrder(): void {
-    this.#setOrder(this.#wantedOrder());
+    this.#setOrder(this.#sortedOrder());
   }
 
   #setOrder(order: readonly string[], wouldMove = 0): void {
@@ -208,7 +208,7 @@ export class DataTable {
   }
 
   /** Starts from the previous order, because a nearly sorted list sorts faster. */
-  #wantedOrder(): string[] {
+  #sortedOrder(): string[] {
     const known = this.#order.flatMap((id) => this.#rows.get(id) ?? []);
     return sortedIds(new Set([...known, ...this.#rows.values()]), this.#layout);
   }
@@ -220,17 +220,17 @@ export class DataTable {
 
   /** Adds new rows immediately. While the user is in the table, existing rows keep their positions. */
   #refreshOrder(): void {
-    const wanted = this.#wantedOrder();
+    const sorted = this.#sortedOrder();
     if (!this.#inside) {
-      this.#setOrder(wanted);
+      this.#setOrder(sorted);
       return;
     }
     const known = new Set(this.#order);
     const order = [
       ...this.#order.filter((id) => this.#rows.has(id)),
-      ...wanted.filter((id) => !known.has(id)),
+      ...sorted.filter((id) => !known.has(id)),
     ];
-    this.#setOrder(order, order.filter((id, index) => wanted[index] !== id).length);
+    this.#setOrder(order, order.filter((id, index) => sorted[index] !== id).length);
   }
 
   #setInside(inside: boolean): void {

@@ -221,8 +221,8 @@ export class AuditJournal {
   #matching({ result, from, to, ...named }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
-      const wanted = named[column];
-      if (wanted !== undefined) select = select.where(`a.${column}`, '=', wanted);
+      const expected = named[column];
+      if (expected !== undefined) select = select.where(`a.${column}`, '=', expected);
     }
     if (from !== undefined) select = select.where('a.at_ms', '>=', Math.floor(from * 1000));
     if (to !== undefined) select = select.where('a.at_ms', '<=', Math.floor(to * 1000));

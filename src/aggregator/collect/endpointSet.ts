@@ -33,7 +33,7 @@ type Address = ClusterAddress<PveEndpoint>;
 
 interface ElectionRules {
   /** Whether the failover is still needed by the time another address is found. */
-  readonly isWanted?: () => boolean;
+  readonly isStillNeeded?: () => boolean;
   /** Skips addresses that failed recently, because they are likely to fail for the same reason. */
   readonly onlyDue?: boolean;
 }
@@ -264,7 +264,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   #relieve(): void {
     if (this.#election !== null) return;
     const silent = this.#preferred;
-    this.#election = this.#startElection(silent, null, { isWanted: () => this.#overdue > 0 });
+    this.#election = this.#startElection(silent, null, { isStillNeeded: () => this.#overdue > 0 });
     void this.#election.then((elected) => {
       if (elected !== null && elected !== silent) silent.noteSilence();
     });
@@ -325,7 +325,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   async #elect(
     failed: Address,
     path: string | null,
-    { isWanted = () => true, onlyDue = path !== null }: ElectionRules,
+    { isStillNeeded = () => true, onlyDue = path !== null }: ElectionRules,
   ): Promise<Address | null> {
     const others = this.#addresses.filter((address) => address !== failed && (!onlyDue || address.isDue));
     const elected = await new Promise<Address | null>((resolve) => {
@@ -341,7 +341,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
       });
     });
     if (this.#preferred !== failed) return this.#preferred;
-    if (elected === null || !isWanted()) return null;
+    if (elected === null || !isStillNeeded()) return null;
     this.#prefer(elected);
     return elected;
   }

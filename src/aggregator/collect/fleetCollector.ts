@@ -247,8 +247,8 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     snapshot,
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,
-    watch(wanted) {
-      const handles = [loops.hold(), ...(wanted?.guestConfigs === true ? [guestConfigs.hold()] : [])];
+    watch(watchOptions) {
+      const handles = [loops.hold(), ...(watchOptions?.guestConfigs === true ? [guestConfigs.hold()] : [])];
       return toDisposable(() => {
         for (const handle of handles) handle.dispose();
       });

@@ -112,9 +112,9 @@ export class ListTimes {
     else if (silent >= silentBefore) this.#extend(list, 2 * this.deadlineMs(list), longestOfCluster);
   }
 
-  #extend(list: PveListName, wantedMs: number, longest: number): void {
+  #extend(list: PveListName, desiredMs: number, longest: number): void {
     // Timers require whole milliseconds.
-    const deadlineMs = Math.ceil(Math.min(wantedMs, longest * this.#callDeadlineMs, longestMs));
+    const deadlineMs = Math.ceil(Math.min(desiredMs, longest * this.#callDeadlineMs, longestMs));
     if (deadlineMs > this.#callDeadlineMs) this.#extended.set(list, deadlineMs);
     else this.#extended.delete(list);
   }

@@ -105,7 +105,7 @@ async function displayOf(
   { key, api }: Pick<IntentCluster, 'key' | 'api'>,
   guest: PveGuestRow,
   node: string,
-  wanted: ConsoleDisplay | undefined,
+  requested: ConsoleDisplay | undefined,
 ): Promise<{
   readonly display: ConsoleDisplay;
   readonly serial: string | undefined;
@@ -119,7 +119,7 @@ async function displayOf(
     .sort();
   const serial = serialPort.test(vga) ? vga : ports[0];
   const hasScreen = vga !== 'none' && !serialPort.test(vga);
-  const display = wanted ?? (hasScreen ? 'screen' : 'terminal');
+  const display = requested ?? (hasScreen ? 'screen' : 'terminal');
   const who = wordsOf(key, guest);
   if (display === 'screen' && !hasScreen)
     throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));

@@ -38,7 +38,7 @@ export class FleetAddressIndex implements Disposable {
 
   /** Finds guests with an address that starts with this text. Yields to the event loop between clusters. */
   async search(address: string, clusters: readonly string[]): Promise<GuestSearch> {
-    const wanted = usualForm(address);
+    const query = usualForm(address);
     const hits: GuestSearch['hits'] = [];
     let guestsAsked = 0;
     let guestsRead = 0;
@@ -47,14 +47,14 @@ export class FleetAddressIndex implements Disposable {
       guestsAsked += this.#collector.records(cluster)?.guests.length ?? 0;
       guestsRead += index?.entries.size ?? 0;
       for (const [vmid, { value }] of index?.entries ?? []) {
-        const best = value.addresses.includes(wanted)
-          ? wanted
-          : value.addresses.find((each) => each.startsWith(wanted));
+        const best = value.addresses.includes(query)
+          ? query
+          : value.addresses.find((each) => each.startsWith(query));
         if (best !== undefined) hits.push({ cluster, vmid, address: best });
       }
       if (clusters.length > 1) await nextTurn();
     }
-    const rank = (hit: { readonly address: string }): number => (hit.address === wanted ? 0 : 1);
+    const rank = (hit: { readonly address: string }): number => (hit.address === query ? 0 : 1);
     hits.sort((a, b) => rank(a) - rank(b));
     return { hits: hits.slice(0, hitLimit), total: hits.length, guestsAsked, guestsRead };
   }

@@ -27,10 +27,10 @@ export async function readStorageDetail(
   { get }: ClusterPaths,
   records: FleetRecords,
   index: GuestAddressIndex,
-  wanted: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
+  request: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
   clock: Clock,
 ): Promise<StorageDetail> {
-  const { storage, timeframe } = wanted;
+  const { storage, timeframe } = request;
   const able = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
   // Prefer a node that reports the storage, because other nodes would block on it.
   const node = able.find(({ name }) => !storage.silentNodes.includes(name)) ?? able[0];

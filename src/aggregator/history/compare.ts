@@ -12,7 +12,7 @@ import {
   observeNode,
   observeRule,
   observeService,
-  observeWanted,
+  observeRequestedState,
 } from './observe.ts';
 import { type Completeness, completenessOf, type WatchedList } from './sight.ts';
 
@@ -94,7 +94,7 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
   for (const seen of observeCluster(cluster, completeness)) note(seen, true, afterMs);
   // The same applies here, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) note(observeLrm(node, completeness), true, afterMs);
-  for (const resource of comparison.records.resources) note(observeWanted(resource, completeness), true, afterMs);
+  for (const resource of comparison.records.resources) note(observeRequestedState(resource, completeness), true, afterMs);
   for (const { list, observations } of listsOf(known, comparison, completeness)) {
     const all = `all:${list}`;
     if (completeness[list] === 'none') {

@@ -157,7 +157,7 @@ function pageOf(
   let last: Row | null = null;
   for (let at = rows.length - 1; at >= 0; at -= 1) {
     const row = rows[at];
-    if (row === undefined || !isBefore(row, before) || !isWanted(row.event, filter)) continue;
+    if (row === undefined || !isBefore(row, before) || !matchesFilter(row.event, filter)) continue;
     if (events.length === limit)
       return { events, next: last === null ? null : { atMs: last.event.atMs, row: last.row } };
     events.push(row.event);
@@ -170,7 +170,7 @@ function isBefore({ event, row }: Row, place: HistoryPosition | null): boolean {
   return place === null || event.atMs < place.atMs || (event.atMs === place.atMs && row < place.row);
 }
 
-function isWanted(event: FleetEvent, filter: HistoryFilter): boolean {
+function matchesFilter(event: FleetEvent, filter: HistoryFilter): boolean {
   const { cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
   return (
     (cluster === undefined || event.cluster === cluster) &&

@@ -91,10 +91,10 @@ export function observeLrm({ name, lrm }: ClusterNode, completeness: Completenes
 }
 
 /** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
-export function observeWanted(resource: HaResource, completeness: Completeness): Observation {
+export function observeRequestedState(resource: HaResource, completeness: Completeness): Observation {
   const { sid, requestState, vmid, name } = resource;
-  const wanted = requestState === 'enabled' ? 'started' : requestState;
-  const state = completeness.services === 'whole' ? (wanted ?? '') : '';
+  const requested = requestState === 'enabled' ? 'started' : requestState;
+  const state = completeness.services === 'whole' ? (requested ?? '') : '';
   return { ...plain, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 

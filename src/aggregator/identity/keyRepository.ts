@@ -92,14 +92,14 @@ export class KeyRepository {
 
   /** Creates a key. The result holds the only copy of its secret. */
   async create(
-    wanted: NewKey,
+    spec: NewKey,
     by: KeyChanger,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const { id, key } = mintKey();
-    const action = { ...by, action: 'key_create', target: `key:${id}`, details: describe(wanted) };
+    const action = { ...by, action: 'key_create', target: `key:${id}`, details: describe(spec) };
     return this.#options.audit.change(action, async (db) => ({
       key,
-      stored: await this.#insert(db, id, key, wanted, by),
+      stored: await this.#insert(db, id, key, spec, by),
     }));
   }
 
@@ -111,7 +111,7 @@ export class KeyRepository {
    */
   async bootstrap(
     key: string | null,
-    wanted: NewKey,
+    spec: NewKey,
     by: KeyChanger,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const minted = key === null ? mintKey() : { id: keyIdOf(key), key };
@@ -119,14 +119,14 @@ export class KeyRepository {
       ...by,
       action: 'key_bootstrap',
       target: `key:${minted.id}`,
-      details: describe(wanted),
+      details: describe(spec),
     };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       if (await hasAny(db)) {
         throw new KeyChangeError('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
       }
-      return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, wanted, by) };
+      return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, spec, by) };
     });
   }
 
@@ -197,20 +197,20 @@ export class KeyRepository {
     db: Transaction<StoreSchema>,
     id: string,
     key: string,
-    wanted: NewKey,
+    spec: NewKey,
     by: KeyChanger,
   ): Promise<StoredKey> {
     const row = await db
       .insertInto('keys')
       .values({
         id,
-        actor: wanted.actor,
-        label: wanted.label,
-        permissions_json: JSON.stringify(wanted.permissions),
+        actor: spec.actor,
+        label: spec.label,
+        permissions_json: JSON.stringify(spec.permissions),
         digest: digestOf(key),
         created_at_ms: await this.#momentOfChange(db),
         created_by: by.actor,
-        expires_at_ms: wanted.expiresAtMs,
+        expires_at_ms: spec.expiresAtMs,
       })
       .returningAll()
       .executeTakeFirstOrThrow();
@@ -269,12 +269,12 @@ function requireActive(row: KeyRow | undefined): KeyRow {
   return row;
 }
 
-function describe(wanted: NewKey): Readonly<Record<string, unknown>> {
+function describe(spec: NewKey): Readonly<Record<string, unknown>> {
   return {
-    for_actor: wanted.actor,
-    label: wanted.label,
-    permissions: wanted.permissions,
-    expires_at: wanted.expiresAtMs === null ? null : wanted.expiresAtMs / 1000,
+    for_actor: spec.actor,
+    label: spec.label,
+    permissions: spec.permissions,
+    expires_at: spec.expiresAtMs === null ? null : spec.expiresAtMs / 1000,
   };
 }
 

@@ -6,7 +6,7 @@ import { reconcile } from '../../netbox/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { withoutSwitchedOff } from '../../netbox/syncModes.ts';
-import { wantedObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
+import { buildDesiredObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
@@ -126,18 +126,18 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   );
   const desiredPromise = sourcePromise.then((source) => {
     onProgress({ step: 'netbox', done: 0, of: null });
-    return wantedObjects(source, settings);
+    return buildDesiredObjects(source, settings);
   });
-  const [wanted] = await settled([
+  const [desired] = await settled([
     desiredPromise,
     only === null
-      ? readMembers(client, wantedObjects({ records, ...none }, settings), actual)
+      ? readMembers(client, buildDesiredObjects({ records, ...none }, settings), actual)
       : desiredPromise.then((objects) =>
           readGuests(client, objects, actual, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),
   ]);
   const parsesMetadata = config.parsesMetadata === true;
-  await applyPluginRules(wanted, {
+  await applyPluginRules(desired, {
     client,
     source: await sourcePromise,
     settings,
@@ -145,17 +145,17 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     matchOptions,
     parsesMetadata,
   });
-  await readMatchCandidates(client, wanted, actual, matchOptions);
+  await readMatchCandidates(client, desired, actual, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
-  const draft = reconcile(wanted, actual, matchOptions);
+  const draft = reconcile(desired, actual, matchOptions);
   const deletable = draft.orphans
     .filter(({ isMarked }) => isMarked || options.previewsAllOrphans === true)
     .map(({ id }) => id);
   const plan = (await readDoomed(client, actual, draft, deletable))
-    ? reconcile(wanted, actual, matchOptions)
+    ? reconcile(desired, actual, matchOptions)
     : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {

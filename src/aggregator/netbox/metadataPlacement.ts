@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { nameOfKey } from '../../netbox/match.ts';
 import { fieldOf, memoryOf, type ActualObject, textOf } from '../../netbox/present.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import { atFirst, fact, isRef, type WantedObject, type WantedObjects } from '../../netbox/wanted.ts';
+import { atFirst, fact, isRef, type DesiredObject, type DesiredObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
@@ -12,7 +12,7 @@ export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 
 /** The NetBox data that placement metadata is checked against. */
 export interface PlacementContext {
-  readonly wanted: WantedObjects;
+  readonly desired: DesiredObjects;
   readonly subjects: SubjectMatching;
   readonly clusters: ReadonlyMap<number, ActualObject>;
   readonly devices: ReadonlyMap<number, ActualObject>;
@@ -39,11 +39,11 @@ export async function readLocationSites(
  * NetBox would reject the whole VM with it.
  */
 export function applyPlacement(
-  vm: WantedObject,
+  vm: DesiredObject,
   ids: ReadonlyMap<string, number>,
   context: PlacementContext,
 ): string[] {
-  const { wanted } = context;
+  const { desired } = context;
   const errors: string[] = [];
   const ownCluster = matchedObject(vm.parent, context);
   const nodeRef = vm.fields.device?.value;
@@ -58,17 +58,17 @@ export function applyPlacement(
   const isOtherDevice = device !== null && device !== matchedObject(nodeKey, context);
   if (otherCluster === null && !isOtherDevice) return errors;
 
-  wanted.amend(vm.key, {
+  desired.amend(vm.key, {
     ...(otherCluster === null ? {} : { cluster: fact(otherCluster.id) }),
     device: fact(device?.id ?? null),
     site: site === null ? atFirst(impliedSite) : fact(site),
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
-    for (const { key, parent } of wanted.ofKind('vmInterface'))
-      if (parent === vm.key) wanted.removeField(key, 'untagged_vlan');
+    for (const { key, parent } of desired.ofKind('vmInterface'))
+      if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
-    wanted.remark(
+    desired.remark(
       vm.cluster,
       vm.label,
       pluginRuleMessages.deviceDiffers.message({ node: nameOfKey(nodeKey), device: textOf(device, 'name') }),
@@ -95,7 +95,7 @@ function requestedCluster(
 
 function requestedDevice(
   id: number | undefined,
-  vm: WantedObject,
+  vm: DesiredObject,
   { cluster, otherCluster }: Readonly<Record<'cluster' | 'otherCluster', ActualObject | null>>,
   context: PlacementContext,
   errors: string[],
@@ -109,7 +109,7 @@ function requestedDevice(
   // The same run adds a newly adopted node to its cluster.
   const isNode =
     otherCluster === null &&
-    context.wanted
+    context.desired
       .ofKind('device')
       .some(({ key, parent }) => parent === vm.parent && matchedObject(key, context) === device);
   if (isNode || (cluster !== null && fieldOf(device, 'cluster') === cluster.id)) return device;
@@ -144,5 +144,5 @@ function matchedObject(key: string | null, { subjects }: PlacementContext): Actu
 }
 
 function isMatched(cluster: ActualObject, context: PlacementContext): boolean {
-  return context.wanted.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
+  return context.desired.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
 }

@@ -7,7 +7,7 @@ import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
 import { fieldOf, memoryOf, type ActualObject, type ActualObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
-import type { WantedObjects } from '../../netbox/wanted.ts';
+import type { DesiredObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds } from './listRows.ts';
 import {
   applyPlacement,
@@ -18,7 +18,7 @@ import {
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { readDevices, readRelocatedVms, tentative } from './readNetBox.ts';
-import { assignTenants, type WantedGuest } from './tenantRules.ts';
+import { assignTenants, type DesiredGuest } from './tenantRules.ts';
 
 export interface PluginRuleOptions {
   readonly client: NetBoxClient;
@@ -41,14 +41,14 @@ const metadataFields: ReadonlyMap<string, { readonly path: string; readonly flag
   ]);
 
 /** Applies the plugin's tenant rules and description metadata to the desired VMs, and reports unsupported settings. */
-export async function applyPluginRules(wanted: WantedObjects, options: PluginRuleOptions): Promise<void> {
+export async function applyPluginRules(desired: DesiredObjects, options: PluginRuleOptions): Promise<void> {
   const { client, source, settings, actual } = options;
   const endpoints = [...(settings.endpoints?.values() ?? [])];
   const warnings = endpoints.flatMap(({ features }) => features?.unsupported ?? []);
   for (const warning of new Map(
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
-    wanted.remark(null, pluginSettingMessages.label(), warning);
+    desired.remark(null, pluginSettingMessages.label(), warning);
   const synced = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     synced.set(`${object.kind}:${memoryOf(object)?.id}`, object);
@@ -57,18 +57,18 @@ export async function applyPluginRules(wanted: WantedObjects, options: PluginRul
     const id = object === undefined ? null : fieldOf(object, field);
     return typeof id === 'number' ? id : null;
   };
-  const guestsWithMetadata: WantedGuest[] = [];
+  const guestsWithMetadata: DesiredGuest[] = [];
   let parsesMetadata = false;
   for (const { key } of source.records.clusters) {
     const features = settings.endpoints?.get(key)?.features;
-    const guests = source.records.guests.flatMap((guest): WantedGuest[] => {
-      const vm = guest.cluster === key ? wanted.get(`vm:${key}/${guest.vmid}`) : undefined;
+    const guests = source.records.guests.flatMap((guest): DesiredGuest[] => {
+      const vm = guest.cluster === key ? desired.get(`vm:${key}/${guest.vmid}`) : undefined;
       return vm === undefined ? [] : [{ guest, vm }];
     });
     if (features !== undefined)
       await assignTenants(
         guests.filter(({ vm }) => idIn(vm.key, 'tenant') === null),
-        { client, wanted, features, clusterTenant: idIn(`cluster:${key}`, 'tenant') },
+        { client, desired, features, clusterTenant: idIn(`cluster:${key}`, 'tenant') },
       );
     if (options.parsesMetadata || features?.parsesMetadata === true) {
       parsesMetadata = true;
@@ -77,12 +77,12 @@ export async function applyPluginRules(wanted: WantedObjects, options: PluginRul
   }
   if (!parsesMetadata) return;
   await readRelocatedVms(client, actual);
-  await applyMetadata(guestsWithMetadata, wanted, options);
+  await applyMetadata(guestsWithMetadata, desired, options);
 }
 
 async function applyMetadata(
-  guests: readonly WantedGuest[],
-  wanted: WantedObjects,
+  guests: readonly DesiredGuest[],
+  desired: DesiredObjects,
   options: PluginRuleOptions,
 ): Promise<void> {
   const { client, source, settings } = options;
@@ -103,7 +103,7 @@ async function applyMetadata(
   }
   const placement = await readPlacementContext(
     blocks.map(({ ids }) => ids),
-    wanted,
+    desired,
     options,
   );
   for (const { guest, vm, ids, errors } of blocks) {
@@ -119,11 +119,11 @@ async function applyMetadata(
       else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
         const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
-        wanted.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
+        desired.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
       }
     }
     if (invalid.length > 0)
-      wanted.problem(
+      desired.problem(
         guest.cluster,
         vm.label,
         pluginRuleMessages.metadataInvalid.message({ errors: plainText(invalid.join(' '), 300) }),
@@ -134,7 +134,7 @@ async function applyMetadata(
 /** Reads the devices and sites that the metadata blocks name. Returns `null` if no block has a placement key. */
 async function readPlacementContext(
   blocks: readonly ReadonlyMap<string, number>[],
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   { client, actual, matchOptions }: PluginRuleOptions,
 ): Promise<PlacementContext | null> {
   const idsOf = (field: string): number[] => [...new Set(blocks.flatMap((ids) => ids.get(field) ?? []))];
@@ -146,8 +146,8 @@ async function readPlacementContext(
   const byId = (kind: 'cluster' | 'device') =>
     new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
-    wanted,
-    subjects: tentative(wanted, actual, matchOptions),
+    desired,
+    subjects: tentative(desired, actual, matchOptions),
     clusters: byId('cluster'),
     devices: byId('device'),
     siteIds: new Set(sites?.map(({ id }) => id)),

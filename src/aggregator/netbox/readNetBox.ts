@@ -24,7 +24,7 @@ import { fieldOf, memoryOf, type ActualObject, ActualObjects, textOf } from '../
 import { isRenumbering } from '../../netbox/renumbering.ts';
 import { syncTagSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
+import type { DesiredObject, DesiredObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
@@ -90,8 +90,8 @@ class ObjectReader {
   }
 
   /** Reads the VRFs, prefixes and ranges that determine where new addresses go. */
-  async ipam(wanted: WantedObjects, hosts: readonly string[]): Promise<void> {
-    const isVrfConfigured = wanted.ofKind('ipAddress').some(({ vrfName }) => vrfName != null);
+  async ipam(desired: DesiredObjects, hosts: readonly string[]): Promise<void> {
+    const isVrfConfigured = desired.ofKind('ipAddress').some(({ vrfName }) => vrfName != null);
     await Promise.all([
       hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
       hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
@@ -104,18 +104,18 @@ class ObjectReader {
   }
 
   /** Reads the plugin's records that can exist, given the objects read so far. */
-  async records(wanted: WantedObjects): Promise<void> {
+  async records(desired: DesiredObjects): Promise<void> {
     await Promise.all(
-      recordKindsToQuery(wanted, this.#actual).map((kind) =>
-        kind === 'task' ? this.#tasks(wanted.ofKind('task')) : this.all(kind),
+      recordKindsToQuery(desired, this.#actual).map((kind) =>
+        kind === 'task' ? this.#tasks(desired.ofKind('task')) : this.all(kind),
       ),
     );
   }
 
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
-  async vlans(wanted: WantedObjects, subjects: SubjectMatching): Promise<void> {
+  async vlans(desired: DesiredObjects, subjects: SubjectMatching): Promise<void> {
     const actual = this.#actual;
-    await this.any('vlan', 'vid', vidsToQuery(wanted, actual, subjects));
+    await this.any('vlan', 'vid', vidsToQuery(desired, actual, subjects));
     const groups = actual
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
@@ -130,7 +130,7 @@ class ObjectReader {
    * Reads only the desired tasks, because the history is long. They are queried by start time, which needs half the
    * space in a URL. The rest are queried by UPID, because another backend may have stored a different time.
    */
-  async #tasks(tasks: readonly WantedObject[]): Promise<void> {
+  async #tasks(tasks: readonly DesiredObject[]): Promise<void> {
     for (const field of ['start_time', 'upid']) {
       const found = new Set<unknown>(this.#actual.all('task').map((task) => textOf(task, 'upid')));
       const values = tasks
@@ -190,14 +190,14 @@ function isSyncTagKnown(actual: ActualObjects): boolean {
  */
 export async function readMembers(
   client: NetBoxClient,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
-  if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, actual).length > 0)
+  if (desired.ofKind('pluginCluster').length > 0 && unnoted('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
-  const clusters = clusterIds(wanted, actual);
+  const clusters = clusterIds(desired, actual);
   const marked = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
@@ -207,7 +207,7 @@ export async function readMembers(
     read.any('disk', 'tag', marked),
     read.any('device', 'cluster_id', clusters),
     read.any('deviceInterface', 'tag', marked),
-    read.records(wanted),
+    read.records(desired),
   ]);
 }
 
@@ -244,23 +244,23 @@ export function knowsGuests(actual: ActualObjects): boolean {
  */
 export async function readGuests(
   client: NetBoxClient,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   hasRecords: boolean,
   options: MatchOptions,
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
   const matched = (kind: NotedKind): number[] =>
-    matchedIds(kind, wanted, tentative(wanted, actual, options));
+    matchedIds(kind, desired, tentative(desired, actual, options));
   const clusters = matched('cluster');
-  const guests = wanted.ofKind('vm');
+  const guests = desired.ofKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
     read.any('device', 'cluster_id', clusters),
     read.any('vm', `cf_${vmidField}`, vmids),
     read.any('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (unnoted('vm', wanted, actual).length > 0) await read.any('vm', 'cluster_id', clusters);
+  if (unnoted('vm', desired, actual).length > 0) await read.any('vm', 'cluster_id', clusters);
   const machines = matched('vm');
   await Promise.all([
     read.any('vmInterface', 'virtual_machine_id', machines),
@@ -276,11 +276,11 @@ export async function readGuests(
  * complete.
  */
 export function tentative(
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   options: MatchOptions,
 ): SubjectMatching {
-  return new SubjectMatching(wanted, actual, { ...options, adopts: () => true });
+  return new SubjectMatching(desired, actual, { ...options, adopts: () => true });
 }
 
 /**
@@ -289,28 +289,28 @@ export function tentative(
  */
 export async function readMatchCandidates(
   client: NetBoxClient,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
   actual: ActualObjects,
   options: MatchOptions,
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
-  const knownClusters = clusterIds(wanted, actual);
+  const knownClusters = clusterIds(desired, actual);
   takeNestedObjects(actual);
-  let subjects = tentative(wanted, actual, options);
-  const unknown = (kind: NotedKind): WantedObject[] => unidentified(kind, wanted, subjects);
+  let subjects = tentative(desired, actual, options);
+  const unknown = (kind: NotedKind): DesiredObject[] => unidentified(kind, desired, subjects);
   const hasUnknown = notedKinds.some((kind) => unknown(kind).length > 0);
-  const hosts = addressesToQuery(wanted, actual, subjects).map(({ fields }) =>
+  const hosts = addressesToQuery(desired, actual, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
   const nodeHosts = unknown('device').flatMap(({ identity }) => identity?.hosts ?? []);
   await Promise.all([
     ...(['tag', 'role', 'vmType', 'customField'] as const)
-      .filter((kind) => isListNeeded(kind, wanted, actual))
+      .filter((kind) => isListNeeded(kind, desired, actual))
       .map((kind) => read.all(kind)),
     read.any(
       'deviceType',
       'slug',
-      isListNeeded('deviceType', wanted, actual) ? slugsOf('deviceType', wanted) : [],
+      isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
       const targets = unknown(kind).flatMap(({ memory }) => options.mappings.get(memory?.id ?? '') ?? []);
@@ -321,7 +321,7 @@ export async function readMatchCandidates(
       return [
         read.any(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
         read.byId(kind, [
-          ...(kind === 'device' ? linkedIds(kind, wanted, actual) : []),
+          ...(kind === 'device' ? linkedIds(kind, desired, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
         ]),
       ];
@@ -330,10 +330,10 @@ export async function readMatchCandidates(
       ...new Set(unknown('vm').flatMap(({ identity }) => identity?.macs ?? [])),
     ]),
     read.any('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
-    read.ipam(wanted, [...new Set(hosts)]),
-    ...(namesNewThings(wanted, actual, subjects)
+    read.ipam(desired, [...new Set(hosts)]),
+    ...(namesNewThings(desired, actual, subjects)
       ? [
-          read.any('manufacturer', 'slug', slugsOf('manufacturer', wanted)),
+          read.any('manufacturer', 'slug', slugsOf('manufacturer', desired)),
           read.all('site'),
           read.all('platform'),
           read.all('clusterType'),
@@ -341,23 +341,23 @@ export async function readMatchCandidates(
       : []),
   ]);
   if (hasUnknown) {
-    subjects = tentative(wanted, actual, options);
+    subjects = tentative(desired, actual, options);
     await Promise.all(
-      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, wanted, actual, subjects))),
+      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, desired, actual, subjects))),
     );
-    subjects = tentative(wanted, actual, options);
-    const clusters = matchedIds('cluster', wanted, subjects).filter((id) => !knownClusters.includes(id));
+    subjects = tentative(desired, actual, options);
+    const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
     await Promise.all(
       (['vmInterface', 'vm', 'device'] as const).map((kind) => read.any(kind, 'cluster_id', clusters)),
     );
-    if (clusters.length > 0) subjects = tentative(wanted, actual, options);
+    if (clusters.length > 0) subjects = tentative(desired, actual, options);
   }
   await Promise.all([
-    read.records(wanted),
-    read.parts({ vm: matchedIds('vm', wanted, subjects), device: matchedIds('device', wanted, subjects) }),
+    read.records(desired),
+    read.parts({ vm: matchedIds('vm', desired, subjects), device: matchedIds('device', desired, subjects) }),
   ]);
   takeNestedObjects(actual);
-  await read.vlans(wanted, subjects);
+  await read.vlans(desired, subjects);
 }
 
 /**
@@ -396,8 +396,8 @@ export async function readDoomed(
   return vms.length + cards.length + addresses.length > 0;
 }
 
-function slugsOf(kind: NetBoxKind, wanted: WantedObjects): string[] {
-  return wanted.ofKind(kind).map((object) => String(object.fields.slug?.value));
+function slugsOf(kind: NetBoxKind, desired: DesiredObjects): string[] {
+  return desired.ofKind(kind).map((object) => String(object.fields.slug?.value));
 }
 
 /** Without these kinds, no synced object could be recognized. */

@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
 import { slugOf } from '../../netbox/slug.ts';
-import { atFirst, type Ref, type WantedObject, type WantedObjects, whereEmpty } from '../../netbox/wanted.ts';
+import { atFirst, type Ref, type DesiredObject, type DesiredObjects, whereEmpty } from '../../netbox/wanted.ts';
 import { ifAvailable, listRows } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -12,14 +12,14 @@ import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 
 /** A guest with its desired VM. */
-export interface WantedGuest {
+export interface DesiredGuest {
   readonly guest: Guest;
-  readonly vm: WantedObject;
+  readonly vm: DesiredObject;
 }
 
 export interface TenantRuleOptions {
   readonly client: NetBoxClient;
-  readonly wanted: WantedObjects;
+  readonly desired: DesiredObjects;
   readonly features: PluginFeatures;
   /** ID of the tenant of the guests' cluster in NetBox. */
   readonly clusterTenant: number | null;
@@ -36,20 +36,20 @@ const tenantSchema = z.object({ id: z.number(), slug: z.string() });
  * corrected afterward.
  */
 export async function assignTenants(
-  guests: readonly WantedGuest[],
+  guests: readonly DesiredGuest[],
   options: TenantRuleOptions,
 ): Promise<void> {
-  const { client, wanted, features, clusterTenant } = options;
-  const slugs = new Map<WantedObject, string>();
-  const taggedVms = new Set<WantedObject>();
-  const report = ({ cluster, label }: WantedObject, why: Message): void =>
-    wanted.problem(cluster, label, why);
+  const { client, desired, features, clusterTenant } = options;
+  const slugs = new Map<DesiredObject, string>();
+  const taggedVms = new Set<DesiredObject>();
+  const report = ({ cluster, label }: DesiredObject, why: Message): void =>
+    desired.problem(cluster, label, why);
   let open = guests;
   for (const { pattern, tenantSlug } of open.length === 0 ? [] : features.tenantRules) {
     const shown = plainText(pattern, 80);
     const compiled = compiledOrNull(pattern);
     if (compiled === null) {
-      wanted.problem(
+      desired.problem(
         guests[0]?.guest.cluster ?? null,
         pluginRuleMessages.tenantRules(),
         pluginRuleMessages.patternInvalid.message({ pattern: shown }),
@@ -74,7 +74,7 @@ export async function assignTenants(
       slugs.set(vm, slug);
       taggedVms.add(vm);
     } else if (features.assignsTenantOfCluster && clusterTenant !== null)
-      wanted.amend(vm.key, { tenant: whereEmpty(clusterTenant) });
+      desired.amend(vm.key, { tenant: whereEmpty(clusterTenant) });
   }
   const lists = await ifAvailable(
     Promise.all(
@@ -87,12 +87,12 @@ export async function assignTenants(
   let group: number | Ref | undefined;
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
-    if (id !== undefined) wanted.amend(vm.key, { tenant: whereEmpty(id) });
+    if (id !== undefined) desired.amend(vm.key, { tenant: whereEmpty(id) });
     else if (lists === null) report(vm, pluginRuleMessages.tenantsForbidden.message());
     else if (taggedVms.has(vm)) {
-      group ??= await findCustomerGroup(client, wanted);
+      group ??= await findCustomerGroup(client, desired);
       if (group === undefined) report(vm, pluginRuleMessages.tenantGroupsForbidden.message());
-      else wanted.amend(vm.key, { tenant: whereEmpty(addTenant(slug, group, wanted)) });
+      else desired.amend(vm.key, { tenant: whereEmpty(addTenant(slug, group, desired)) });
     } else report(vm, pluginRuleMessages.tenantNotFound.message({ slug: plainText(slug, 100) }));
   }
 }
@@ -100,7 +100,7 @@ export async function assignTenants(
 /** Returns the group of the tenants that are created for tags, or `undefined` if the token may not view tenant groups. */
 async function findCustomerGroup(
   client: NetBoxClient,
-  wanted: WantedObjects,
+  desired: DesiredObjects,
 ): Promise<number | Ref | undefined> {
   const { name, slug } = customerGroup;
   const groups = await ifAvailable(
@@ -109,7 +109,7 @@ async function findCustomerGroup(
   if (groups === null) return undefined;
   return (
     groups.find((group) => group.slug === slug)?.id ??
-    wanted.add({
+    desired.add({
       kind: 'tenantGroup',
       key: `tenantGroup:${slug}`,
       label: name,
@@ -120,9 +120,9 @@ async function findCustomerGroup(
 }
 
 /** Adds a tenant with the name that the plugin would give it: `acme-corp` becomes `Acme-Corp`. */
-function addTenant(slug: string, group: number | Ref, wanted: WantedObjects): Ref {
+function addTenant(slug: string, group: number | Ref, desired: DesiredObjects): Ref {
   const name = slug.replace(/(?<![a-z])[a-z]/g, (letter) => letter.toUpperCase());
-  return wanted.add({
+  return desired.add({
     kind: 'tenant',
     key: `tenant:${slug}`,
     label: name,

@@ -31,15 +31,15 @@ export class AddedClusters {
   /** Opens the registered clusters and closes the others. */
   follow(records: readonly PluginRecord[]): void {
     const { clusters } = this.#options;
-    const wanted = records.filter(
+    const desired = records.filter(
       (record) =>
         isRead(record) &&
         clusterOf(record, clusters) === record.cluster &&
         !clusters.configured.has(record.cluster ?? ''),
     );
     for (const key of this.#opened.keys())
-      if (key !== this.trial && !wanted.some(({ cluster }) => cluster === key)) this.close(key);
-    for (const record of wanted) this.open(record);
+      if (key !== this.trial && !desired.some(({ cluster }) => cluster === key)) this.close(key);
+    for (const record of desired) this.open(record);
   }
 
   /** Opens a record's cluster, or reopens it if the record has changed. */

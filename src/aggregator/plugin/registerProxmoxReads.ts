@@ -21,11 +21,11 @@ interface Choice {
 export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin): void {
   const readerOf = async (choice: Choice, node: string): Promise<PveClusterReader> => {
     const clusters = await plugin.endpoints.clustersById();
-    const wanted = choice.target_name ?? choice.name;
+    const endpointName = choice.target_name ?? choice.name;
     const numbers =
-      wanted === undefined
+      endpointName === undefined
         ? (choice.proxmox_endpoint_ids ?? '').split(',').map(Number)
-        : (await plugin.endpoints.list()).filter(({ fields }) => fields.name === wanted).map(({ id }) => id);
+        : (await plugin.endpoints.list()).filter(({ fields }) => fields.name === endpointName).map(({ id }) => id);
     const keys = new Set(numbers.map((id) => clusters.get(id)));
     const named = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const [reader, ...others] = named.length > 1 ? await plugin.withNode(named, node) : named;

@@ -38,22 +38,22 @@ export function selectReaders(
         );
 
   if (query.ip_address !== undefined) {
-    const wanted = plainHost(query.ip_address);
+    const requested = plainHost(query.ip_address);
     return firstMatch(inScope, 'ip_address', (reader) =>
       reader.addresses.some(
-        (address) => isIP(plainHost(address.host)) !== 0 && plainHost(address.host) === wanted,
+        (address) => isIP(plainHost(address.host)) !== 0 && plainHost(address.host) === requested,
       ),
     );
   }
   if (query.domain !== undefined) {
-    const wanted = query.domain;
+    const requested = query.domain;
     return firstMatch(inScope, 'domain', (reader) =>
-      reader.addresses.some((address) => isIP(plainHost(address.host)) === 0 && address.host === wanted),
+      reader.addresses.some((address) => isIP(plainHost(address.host)) === 0 && address.host === requested),
     );
   }
   if (query.name !== undefined) {
-    const wanted = query.name;
-    return firstMatch(inScope, 'name', (reader) => reader.key === wanted);
+    const requested = query.name;
+    return firstMatch(inScope, 'name', (reader) => reader.key === requested);
   }
   return inScope;
 }

@@ -95,10 +95,10 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
 
   /** Replaces the connections. Removed connections lose their records, and unchanged ones keep them. */
   setConnections(list: readonly ModelConnection[]): void {
-    const wanted = new Map(list.map((entry) => [entry.id, entry]));
+    const desired = new Map(list.map((entry) => [entry.id, entry]));
     const change = newChange();
     for (const [id, opened] of [...this.opened]) {
-      if (wanted.get(id)?.connection !== opened.entry.connection) this.#remove(opened, change);
+      if (desired.get(id)?.connection !== opened.entry.connection) this.#remove(opened, change);
     }
     for (const entry of list) {
       const opened = this.opened.get(entry.id);

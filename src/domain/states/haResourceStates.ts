@@ -278,10 +278,10 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Whether the actual state differs from the requested one; `null` if either was not reported. */
-export function differsFromWanted(resource: HaResource): boolean | null {
-  const wanted = wantedWord(resource);
-  if (wanted === null || resource.state === null) return null;
-  return !(fulfils[wanted] ?? [wanted]).includes(resource.state);
+export function differsFromRequested(resource: HaResource): boolean | null {
+  const requested = wantedWord(resource);
+  if (requested === null || resource.state === null) return null;
+  return !(fulfils[requested] ?? [requested]).includes(resource.state);
 }
 
 /** Returns the category under which summaries count a resource, or `null` if they do not mention it. */

@@ -145,13 +145,13 @@ export class ConnectionRegistry implements Disposable {
     const before = new Map(this.#settings.map((setting) => [setting.id, JSON.stringify(setting)]));
     this.#settings = connections;
     this.#problems = problems;
-    const wanted = new Map(connections.filter((entry) => entry.enabled).map((entry) => [entry.id, entry]));
+    const desired = new Map(connections.filter((entry) => entry.enabled).map((entry) => [entry.id, entry]));
     for (const [id, { setting, opened }] of [...this.#active]) {
-      if (wanted.get(id)?.kind === setting.kind) continue;
+      if (desired.get(id)?.kind === setting.kind) continue;
       this.#close(id);
       opened.end();
     }
-    for (const [id, setting] of wanted) {
+    for (const [id, setting] of desired) {
       if (this.#active.has(id) && before.get(id) === JSON.stringify(setting)) continue;
       this.#close(id);
       this.#openNow(

@@ -73,9 +73,9 @@ export function displayIn(argument: unknown): ConsoleDisplay | undefined {
 function hostOf(
   services: Services,
   subject: ConsoleSubject,
-  wanted: ConsoleDisplay | undefined,
+  requested: ConsoleDisplay | undefined,
 ): OpenConsole {
-  let display = wanted;
+  let display = requested;
   return {
     subject,
     async open() {

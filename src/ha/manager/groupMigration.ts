@@ -66,9 +66,9 @@ export function canReadRules(version: string | null): boolean {
     /^(\d+)\.(\d+)[.-](\d+)(?:~(\d+))?/.exec(version ?? '9.0.0~2') ?? [];
   if (major === undefined || minor === undefined || patch === undefined) return false;
   const own = [Number(major), Number(minor), Number(patch)];
-  for (const [index, wanted] of firstVersion.entries()) {
+  for (const [index, required] of firstVersion.entries()) {
     const part = own[index] ?? 0;
-    if (part !== wanted) return part > wanted;
+    if (part !== required) return part > required;
   }
   return preRelease === undefined || Number(preRelease) >= firstPreRelease;
 }

@@ -35,7 +35,7 @@ export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
             // A rule that may be disabled is skipped, and its resources are treated as unpredictable.
             ...(rule.disabled === false ? {} : { disable: '1' }),
             ...(rule.kind === 'nodeAffinity'
-              ? { nodes: nodesText(wantedNodes(rule, nodes)), strict: rule.strict === true ? '1' : '0' }
+              ? { nodes: nodesText(preferredNodes(rule, nodes)), strict: rule.strict === true ? '1' : '0' }
               : { affinity: rule.affinity }),
           },
         }),
@@ -60,7 +60,7 @@ export function isRejected({ disabled, errors }: Pick<HaRule, 'disabled' | 'erro
 }
 
 /** Returns the nodes that a rule prefers: the listed ones, or all others for a negative rule. */
-export function wantedNodes(
+export function preferredNodes(
   rule: Pick<HaRule, 'affinity' | 'nodes'>,
   nodes: readonly Pick<ClusterNode, 'name'>[],
 ): HaRule['nodes'] {

@@ -109,7 +109,7 @@ function outcomesOf(
         return { ...head, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
-        return isHere && round.records[sid]?.state === 'started' && isWantedStarted(resource)
+        return isHere && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
           ? { ...head, fate: 'stuck', why: whyStuck(snapshot, sid, round) }
           : { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
       if (!isHere && round.reported.failbackUnreported.has(sid))
@@ -155,7 +155,7 @@ function held(
     : { sid, name, from, fate: 'stays', to: null, why: null };
 }
 
-function isWantedStarted({ requestState }: HaResource): boolean {
+function isRequestedToRun({ requestState }: HaResource): boolean {
   return requestState === 'started' || requestState === 'enabled';
 }
 
@@ -179,7 +179,7 @@ function whyLeftAlone(resource: HaResource): string {
       return readinessMessages.inRecovery();
     default:
       if (isIgnored(resource)) return readinessMessages.ignored();
-      if (!isWantedStarted(resource)) return readinessMessages.stopped();
+      if (!isRequestedToRun(resource)) return readinessMessages.stopped();
       return state === null
         ? predictionMessages.stateMissing()
         : predictionMessages.notMovedInState({ state });

@@ -1,6 +1,6 @@
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
-import { type ClusterSnapshot, wantedNodes } from './clusterPicture.ts';
+import { type ClusterSnapshot, preferredNodes } from './clusterPicture.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
@@ -19,7 +19,7 @@ export function whyStuck(snapshot: ClusterSnapshot, sid: string, { usable, repor
       candidate.kind === 'nodeAffinity' &&
       candidate.strict === true &&
       candidate.resources.includes(sid) &&
-      !isLeft(wantedNodes(candidate, snapshot.nodes)),
+      !isLeft(preferredNodes(candidate, snapshot.nodes)),
   );
   if (rule !== undefined)
     return rule.affinity === 'negative'
@@ -65,7 +65,7 @@ export function brokenRules(
       if (rule.affinity === 'negative' && different < nodes.length)
         return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
     }
-    const allowed = new Set(wantedNodes(rule, snapshot.nodes).map(({ name }) => name));
+    const allowed = new Set(preferredNodes(rule, snapshot.nodes).map(({ name }) => name));
     if (rule.kind === 'nodeAffinity' && rule.strict === true && nodes.some((node) => !allowed.has(node)))
       return [predictionMessages.strictRuleViolated({ rule: rule.name })];
     return [];

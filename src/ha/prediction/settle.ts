@@ -82,16 +82,16 @@ function step(round: ForeseenRound, sid: string, members: Members, done: Set<str
     round.set(sid, afterWork(record, members));
     return true;
   }
-  const isWanted = round.configs[sid]?.state === 'started';
+  const shouldRun = round.configs[sid]?.state === 'started';
   if (record.state === 'recovery') {
     const node = round.select(sid, 'best-score');
     if (node === null) return false;
     // The service is not running on the new node yet, which matters to the load schedulers.
     const { running: _, ...rest } = record;
-    round.set(sid, { ...rest, node, state: isWanted ? 'started' : 'request_stop' });
+    round.set(sid, { ...rest, node, state: shouldRun ? 'started' : 'request_stop' });
     return true;
   }
-  return record.state === 'started' && isWanted && moves(round, sid, record, members);
+  return record.state === 'started' && shouldRun && moves(round, sid, record, members);
 }
 
 /** Completes a move or stop. A move to an offline node leaves the service on its source node. */

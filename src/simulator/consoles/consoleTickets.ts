@@ -38,12 +38,12 @@ export class ConsoleTickets {
   }
 
   issue(
-    wanted: Pick<ConsoleTicket, 'kind' | 'user' | 'host' | 'path'> & { readonly task: Task },
+    requested: Pick<ConsoleTicket, 'kind' | 'user' | 'host' | 'path'> & { readonly task: Task },
     nowMs: number,
   ): ConsoleTicket {
     const taken = new Set(
       [...this.#tickets].flatMap(({ host, port, state }) =>
-        host === wanted.host && state !== 'over' ? [port] : [],
+        host === requested.host && state !== 'over' ? [port] : [],
       ),
     );
     let port = firstPort;
@@ -51,10 +51,10 @@ export class ConsoleTickets {
     const stamp = Math.floor(nowMs / 1000)
       .toString(16)
       .toUpperCase();
-    const password = wanted.kind === 'picture' ? randomBytes(6).toString('base64url') : '';
+    const password = requested.kind === 'picture' ? randomBytes(6).toString('base64url') : '';
     const signed = `PVEVNC:${stamp}::${randomBytes(256).toString('base64')}`;
     const ticket: ConsoleTicket = {
-      ...wanted,
+      ...requested,
       port,
       password,
       ticket: password === '' ? signed : `${password}:${signed}`,

@@ -79,21 +79,21 @@ export function verboseState(
   resource: HaResource | undefined,
   exists: boolean,
 ): string {
-  const wanted = resource === undefined ? null : requestStateOf(resource);
+  const requested = resource === undefined ? null : requestStateOf(resource);
   if (manager?.disarm?.state === 'disarmed' && manager.disarm.mode === 'ignore') return 'ignore';
-  if (wanted === null) return 'deleting';
-  if (wanted === 'ignored') return 'ignored';
+  if (requested === null) return 'deleting';
+  if (requested === 'ignored') return 'ignored';
   if (!exists) return 'not found';
   if (record === undefined) return 'queued';
   if (record.state === 'stopped') {
-    if (wanted === 'started') return 'starting';
-    return wanted === 'disabled' ? 'disabled' : 'stopped';
+    if (requested === 'started') return 'starting';
+    return requested === 'disabled' ? 'disabled' : 'stopped';
   }
   if (record.state === 'started') {
     if (record.running !== 1) return 'starting';
-    return wanted === 'stopped' || wanted === 'disabled' ? 'stopping' : 'started';
+    return requested === 'stopped' || requested === 'disabled' ? 'stopping' : 'started';
   }
-  if (record.state === 'error') return wanted === 'disabled' ? 'clearing error flag' : 'error';
+  if (record.state === 'error') return requested === 'disabled' ? 'clearing error flag' : 'error';
   return record.state;
 }
 

@@ -6,12 +6,12 @@ type Row = Record<string, unknown>;
 /** `/nodes/{node}/network`: one NIC, the bridges that the node's guests use, and the node's own VLANs. */
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
-    const wanted = context.query.get('type');
-    if (wanted === null) return reply([card, ...bridgesOf(context), ...vlansOf(context)]);
-    if (wanted === 'vlan') return reply(vlansOf(context));
-    if (wanted === 'eth') return reply([card]);
-    if (wanted === 'bridge') return reply(bridgesOf(context));
-    const isAnyBridge = wanted === 'any_bridge' || wanted === 'any_local_bridge' || wanted === 'include_sdn';
+    const requested = context.query.get('type');
+    if (requested === null) return reply([card, ...bridgesOf(context), ...vlansOf(context)]);
+    if (requested === 'vlan') return reply(vlansOf(context));
+    if (requested === 'eth') return reply([card]);
+    if (requested === 'bridge') return reply(bridgesOf(context));
+    const isAnyBridge = requested === 'any_bridge' || requested === 'any_local_bridge' || requested === 'include_sdn';
     // Only bridges that the caller may use or audit.
     const usable = bridgesOf(context).filter(({ iface }) =>
       ['SDN.Audit', 'SDN.Use'].some((privilege) =>

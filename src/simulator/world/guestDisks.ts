@@ -56,7 +56,7 @@ export function unusedOf(config: ReadonlyMap<string, string>): [key: string, vol
 }
 
 /** Parses an allocation request: `storage:8` means a new 8 GiB volume. */
-export function wantedVolume(volid: string): { readonly storage: string; readonly gib: number } | null {
+export function parseAllocation(volid: string): { readonly storage: string; readonly gib: number } | null {
   const match = /^([A-Za-z][A-Za-z0-9._-]*):(\d+(?:\.\d+)?)$/.exec(volid);
   return match === null ? null : { storage: match[1] ?? '', gib: Number(match[2]) };
 }

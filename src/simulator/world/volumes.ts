@@ -99,27 +99,27 @@ export class VolumeStore {
   }
 
   /** Creates a guest volume. Throws {@link StorageError} with the storage's message if it is full. */
-  allocate(node: string, name: string, wanted: NewVolume): Volume {
+  allocate(node: string, name: string, requested: NewVolume): Volume {
     const storage = this.#storages.get(name);
     if (storage === undefined) throw new StorageError(`storage '${name}' does not exist`);
     const place = storage.shared ? '' : node;
-    const ownBytes = wanted.parent === undefined ? wanted.sizeBytes : 0;
-    const content = wanted.type === 'qemu' ? 'images' : 'rootdir';
+    const ownBytes = requested.parent === undefined ? requested.sizeBytes : 0;
+    const content = requested.type === 'qemu' ? 'images' : 'rootdir';
     const takenBytes = isThin(storage, content) ? Math.min(ownBytes, firstBytes) : ownBytes;
-    const format = newFormat(storage, wanted);
-    const file = this.#freeName(storage, place, wanted, format);
+    const format = newFormat(storage, requested);
+    const file = this.#freeName(storage, place, requested, format);
     if (this.#byKey.has(keyOf(place, `${name}:${file}`)))
       throw new StorageError(`disk image '${name}:${file}' already exists`);
     const volume: Volume = {
-      volid: `${name}:${wanted.parent === undefined ? '' : `${nameOf(wanted.parent.volid)}/`}${file}`,
+      volid: `${name}:${requested.parent === undefined ? '' : `${nameOf(requested.parent.volid)}/`}${file}`,
       storage: name,
       node: place,
       content,
       format,
-      vmid: wanted.vmid,
-      ctime: Math.floor(wanted.nowMs / 1000),
-      parent: wanted.parent?.volid ?? null,
-      sizeBytes: wanted.sizeBytes,
+      vmid: requested.vmid,
+      ctime: Math.floor(requested.nowMs / 1000),
+      parent: requested.parent?.volid ?? null,
+      sizeBytes: requested.sizeBytes,
       takenBytes,
     };
     this.add(volume);
@@ -182,12 +182,12 @@ export class VolumeStore {
     storage.usedBytes.set(place, Math.min(storage.totalBytes, Math.max(0, used + bytes)));
   }
 
-  #freeName(storage: StorageWorld, place: string, wanted: NewVolume, format: string): string {
-    if (wanted.suffix !== undefined)
-      return fileName(storage, wanted.type, wanted.vmid, 'vm', wanted.suffix, format);
+  #freeName(storage: StorageWorld, place: string, requested: NewVolume, format: string): string {
+    if (requested.suffix !== undefined)
+      return fileName(storage, requested.type, requested.vmid, 'vm', requested.suffix, format);
     const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === place).map(lastName));
     for (let index = 0; ; index += 1) {
-      const file = fileName(storage, wanted.type, wanted.vmid, 'vm', `disk-${index}`, format);
+      const file = fileName(storage, requested.type, requested.vmid, 'vm', `disk-${index}`, format);
       if (!taken.has(`${storage.storage} ${file.slice(file.lastIndexOf('/') + 1)}`)) return file;
     }
   }

@@ -59,13 +59,13 @@ function backUp(context: WriteContext): string {
   if (params.vmid === undefined && params.all !== '1' && params.pool === undefined)
     throw parameterError({ vmid: 'property is missing' });
   const storage = params.storage ?? 'local';
-  const wanted = wantedGuests(context, node);
+  const requested = selectedGuests(context, node);
   requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] });
   if (params['prune-backups'] !== undefined)
     requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.Allocate'] });
-  for (const vmid of wanted) requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
+  for (const vmid of requested) requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
   // Guests on other nodes are silently skipped.
-  const here = wanted.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
+  const here = requested.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
   if (here.length === 0) return 'OK';
 
   const backups = here.map((vmid) => new GuestBackup(context, vmid, storage));
@@ -113,7 +113,7 @@ function backUp(context: WriteContext): string {
   ).upid;
 }
 
-function wantedGuests({ params, view }: WriteContext, node: string): number[] {
+function selectedGuests({ params, view }: WriteContext, node: string): number[] {
   const listed = (list: string | undefined): number[] =>
     (list ?? '')
       .split(/[;,\s]+/)

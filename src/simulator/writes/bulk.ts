@@ -92,7 +92,7 @@ function runAll(context: WriteContext, type: string, action: BulkAction, isClust
           share: 0,
           run(task) {
             if (isCluster) task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
-            for (const guest of wantedGuests(context, vmids, isCluster ? null : node)) {
+            for (const guest of selectedGuests(context, vmids, isCluster ? null : node)) {
               const upid = beginOne(context, guest, action, isCluster, task);
               if (upid !== null) begun.push(upid);
             }
@@ -119,7 +119,7 @@ const headings: Readonly<Record<BulkAction, string>> = {
 };
 
 /** Returns the named guests, or all guests, optionally of one node. Unknown VMIDs are skipped. */
-function wantedGuests({ view }: WriteContext, vmids: readonly string[], node: string | null): GuestWorld[] {
+function selectedGuests({ view }: WriteContext, vmids: readonly string[], node: string | null): GuestWorld[] {
   return [...view.cluster.guests.values()]
     .filter((guest) => !guest.template && (node === null || view.nodeOf(guest) === node))
     .filter(({ vmid }) => vmids.length === 0 || vmids.includes(String(vmid)))

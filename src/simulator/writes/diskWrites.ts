@@ -1,5 +1,5 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { diskDefaultKey, isCdrom, isDiskKey, parseDisk, wantedVolume } from '../world/guestDisks.ts';
+import { diskDefaultKey, isCdrom, isDiskKey, parseDisk, parseAllocation } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type Options, printOptions, printSize } from '../world/propertyString.ts';
 import type { StorageWorld } from '../world/storageWorld.ts';
@@ -46,8 +46,8 @@ export function checkDisks(
     const volid = options.get(diskDefaultKey[type]) ?? '';
     if (volid === '') throw parameterError({ [key]: 'unable to parse drive options' });
     if (isCdrom(options) && (volid === 'none' || volid === 'cdrom')) continue;
-    const wanted = wantedVolume(volid);
-    if (wanted !== null) needDiskStorage(context, type, wanted.storage);
+    const requested = parseAllocation(volid);
+    if (requested !== null) needDiskStorage(context, type, requested.storage);
     else if (volid.endsWith(':cloudinit')) needPlaceForDisks(context, type, storageOf(volid));
     else if (type === 'lxc' && volid.startsWith('/'))
       throw new PveError(500, 'Only root can pass arbitrary filesystem paths.\n');
@@ -137,11 +137,11 @@ function makeDisk(
     options.set(defaultKey, volume.volid);
     return printOptions(options, defaultKey);
   }
-  const wanted = wantedVolume(volid);
-  if (wanted !== null) {
+  const requested = parseAllocation(volid);
+  if (requested !== null) {
     const format = options.get('format');
-    const sizeBytes = Math.max(cloudInitBytes, Math.round(wanted.gib * gib));
-    const volume = volumes.allocate(node, wanted.storage, {
+    const sizeBytes = Math.max(cloudInitBytes, Math.round(requested.gib * gib));
+    const volume = volumes.allocate(node, requested.storage, {
       vmid,
       type,
       sizeBytes,

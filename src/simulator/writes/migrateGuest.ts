@@ -304,12 +304,12 @@ function volumeBlockers(
           : "can't live migrate attached local disks without with-local-disks option"
       }`,
     ]);
-  const wanted = new Map<string, number>();
+  const requested = new Map<string, number>();
   for (const { volid, takenBytes } of local) {
     const storage = storageFor(storageOf(volid));
-    wanted.set(storage, (wanted.get(storage) ?? 0) + takenBytes);
+    requested.set(storage, (requested.get(storage) ?? 0) + takenBytes);
   }
-  return [...wanted]
+  return [...requested]
     .filter(([storage, bytes]) => bytes > view.cluster.volumes.freeBytes(target, storage))
     .map(([storage]) => `storage migration to '${storage}' on '${target}' failed - No space left on device`);
 }

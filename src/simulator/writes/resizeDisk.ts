@@ -75,7 +75,7 @@ function plan(
   node: string,
 ): { readonly volume: Volume; readonly newBytes: number } {
   const { params, view } = context;
-  const { disk = '', size: wanted = '', digest } = params;
+  const { disk = '', size: requested = '', digest } = params;
   if (digest !== undefined && digest !== digestOfGuest(guest))
     throw new PveError(
       500,
@@ -97,8 +97,8 @@ function plan(
   const volume = view.cluster.volumes.find(node, volid);
   if (volume === undefined)
     throw new PveError(500, `Could not determine current size of volume '${volid}'\n`);
-  const bytes = parseSize(wanted.replace(/^\+/, '')) ?? 0;
-  const newBytes = wanted.startsWith('+') ? volume.sizeBytes + bytes : bytes;
+  const bytes = parseSize(requested.replace(/^\+/, '')) ?? 0;
+  const newBytes = requested.startsWith('+') ? volume.sizeBytes + bytes : bytes;
   if (newBytes < volume.sizeBytes)
     throw new PveError(
       500,

@@ -151,11 +151,11 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
     haResourceState(resource, { nowMs, clockOffsetMs, nodeLost, nodeShutdown, standstill }),
   );
   const crm = shown(crmState(resource, { nowMs }));
-  const { wanted, restarts, moves, failback } = resourceWords(model, entry?.id ?? null, resource);
+  const { requestState, restarts, moves, failback } = resourceWords(model, entry?.id ?? null, resource);
   return [
     { label: commonMessages.state(), value: state.label, state },
     { label: guestPageMessages.crmState(), value: crm.label, state: crm },
-    cellFact(guestPageMessages.requestState(), wanted),
+    cellFact(guestPageMessages.requestState(), requestState),
     {
       label: commonMessages.node(),
       value: resource.node === null ? commonMessages.notReported() : nameText(resource.node),

@@ -75,9 +75,9 @@ export class FindingsTable {
   }
 
   #replace(clusterId: string, rows: readonly TableRow[], upserted: TableRow[], removed: string[]): void {
-    const wanted = new Map(rows.map((row) => [row.id, row]));
+    const newRows = new Map(rows.map((row) => [row.id, row]));
     for (const id of [...this.#rows.keys()]) {
-      if (wanted.has(id) || !id.startsWith(rowPrefix(clusterId))) continue;
+      if (newRows.has(id) || !id.startsWith(rowPrefix(clusterId))) continue;
       this.#rows.delete(id);
       removed.push(id);
     }

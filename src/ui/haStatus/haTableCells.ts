@@ -123,7 +123,7 @@ function resourceCells(
             text: nameText(resource.node),
             action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) },
           },
-    wanted: words.wanted,
+    wanted: words.requestState,
     limits: { text: limits.length === 0 ? '–' : limits.map(nameText).join(', ') },
     restarts: words.restarts,
     moves: words.moves,

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { Cell } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { differsFromRequested, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -10,7 +10,7 @@ import { haTableMessages } from './haTableMessages.ts';
 
 /** The configuration of an HA resource, formatted for its table row, its guest page and its tooltip. */
 export interface ResourceWords {
-  readonly wanted: Cell;
+  readonly requestState: Cell;
   readonly restarts: Cell;
   readonly moves: Cell;
   readonly failback: Cell;
@@ -27,20 +27,20 @@ export function resourceWords(
   resource: HaResource,
 ): ResourceWords {
   return {
-    wanted: wantedCell(resource),
+    requestState: requestStateCell(resource),
     restarts: countCell(resource.maxRestart),
     moves: countCell(resource.maxRelocate),
     failback: failbackCell(model, clusterId, resource),
   };
 }
 
-function wantedCell(resource: HaResource): Cell {
-  const wanted = wantedWord(resource);
+function requestStateCell(resource: HaResource): Cell {
+  const requestState = wantedWord(resource);
   const hint = haTableMessages.requestStateHint();
-  if (wanted === null) return { text: commonMessages.notReported(), hint, sort: -1 };
-  const state = plainText(wanted, 40);
+  if (requestState === null) return { text: commonMessages.notReported(), hint, sort: -1 };
+  const state = plainText(requestState, 40);
   return {
-    text: differsFromWanted(resource) === true ? haTableMessages.requestStateDiffers({ state }) : state,
+    text: differsFromRequested(resource) === true ? haTableMessages.requestStateDiffers({ state }) : state,
     hint,
   };
 }

@@ -19,14 +19,14 @@ const seldomMs = 5_000;
 /** Matches the start of an IPv4 address, or hexadecimal digits with a colon (IPv6 or MAC). */
 const addressLike = /^(?:\d{1,3}\.(?:\d{1,3}(?:\.\d{0,3}){0,2})?|[0-9a-f]{0,4}:[0-9a-f:.]*)$/;
 
-interface Wanted {
+interface AddressQuery {
   readonly address: string;
   /** The name prefix of the cluster to search. */
   readonly cluster: string | null;
 }
 
 /** Extracts the address from a search query. Returns `null` if there is none. */
-export function addressIn(query: string): Wanted | null {
+export function addressIn(query: string): AddressQuery | null {
   const terms = parseQuery(query).filter(({ negated }) => !negated);
   const address = terms.find(({ key, value }) => key === null && value.length > 2 && addressLike.test(value));
   if (address === undefined) return null;
@@ -41,7 +41,7 @@ export class AddressSearch implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
   readonly #changed: () => void;
-  #wanted: Wanted | null = null;
+  #target: AddressQuery | null = null;
   #hasResponded = false;
   #answers = new Map<string, GuestSearch>();
   #next: Disposable | null = null;
@@ -67,7 +67,7 @@ export class AddressSearch implements Disposable {
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
       answers.reduce((all, each) => all + each[part], 0);
     const [read, total] = [sum('guestsRead'), sum('guestsAsked')];
-    if (this.#wanted === null) return null;
+    if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();
     if (read >= total) return null;
     return searchMessages.addressProgress({
@@ -78,17 +78,17 @@ export class AddressSearch implements Disposable {
 
   /** Starts a new search if the address in the query has changed. */
   setQuery(query: string): void {
-    const wanted = addressIn(query);
-    if (wanted?.address === this.#wanted?.address && wanted?.cluster === this.#wanted?.cluster) return;
-    this.#wanted = wanted;
+    const target = addressIn(query);
+    if (target?.address === this.#target?.address && target?.cluster === this.#target?.cluster) return;
+    this.#target = target;
     this.#hasResponded = false;
     this.#answers = new Map();
     this.#next?.dispose();
-    if (wanted !== null) this.#schedule(typingMs);
+    if (target !== null) this.#schedule(typingMs);
   }
 
   dispose(): void {
-    this.#wanted = null;
+    this.#target = null;
     this.#next?.dispose();
   }
 
@@ -97,20 +97,20 @@ export class AddressSearch implements Disposable {
   }
 
   async #search(): Promise<void> {
-    const wanted = this.#wanted;
-    if (wanted === null) return;
+    const target = this.#target;
+    if (target === null) return;
     await Promise.all(
       this.#model.connections.map(async (connection) => {
-        const query = this.#queryFor(connection, wanted);
+        const query = this.#queryFor(connection, target);
         if (query === null) return;
         // Ignore errors: older servers lack this route, and unreachable ones are reported elsewhere.
         const answer = await serverOf(connection)
           .read(routes.guestSearch, {}, query)
           .catch(() => null);
-        if (answer !== null && this.#wanted === wanted) this.#answers.set(connection.id, answer);
+        if (answer !== null && this.#target === target) this.#answers.set(connection.id, answer);
       }),
     );
-    if (this.#wanted !== wanted) return;
+    if (this.#target !== target) return;
     this.#hasResponded = true;
     this.#changed();
     if (this.hint === null) return;
@@ -119,7 +119,7 @@ export class AddressSearch implements Disposable {
   }
 
   /** Returns the query parameters for a connection, or `null` if none of its clusters match. */
-  #queryFor(connection: ModelConnection, { address, cluster }: Wanted): Record<string, string> | null {
+  #queryFor(connection: ModelConnection, { address, cluster }: AddressQuery): Record<string, string> | null {
     if (cluster === null) return { address };
     const meant = this.#model
       .clustersOf(connection.id)

@@ -21,7 +21,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':
-      if (subject.startsWith('wanted:')) return wantedState(state);
+      if (subject.startsWith('wanted:')) return requestedState(state);
       // During recovery the guest is no longer on its old node and not yet on a new one.
       return onNode(resourceWordState(state, node), state === 'recovery' ? null : node);
     case 'guest':
@@ -81,7 +81,7 @@ function removedState(kind: FleetEventKind | 'unknown'): StateView {
       );
 }
 
-function wantedState(state: string): StateView {
+function requestedState(state: string): StateView {
   return stateView(
     recordedStateMessages.requested.message({ state: plainText(state, 40) }),
     'calm',

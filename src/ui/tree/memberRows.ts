@@ -9,7 +9,7 @@ import {
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
-import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { differsFromRequested, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
@@ -134,8 +134,8 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
   const leading = leadingRecord(model, id);
   const base = memberBase(model, leading, place);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
-  const wanted = wantedWord(resource);
-  const differs = differsFromWanted(resource) === true && state.tone !== 'busy' && wanted !== null;
+  const requested = wantedWord(resource);
+  const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const saysNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
   const guest = model.guestOf(id);
@@ -153,7 +153,7 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
       facts: [
         ...(leading === id ? [ha, added] : [added, ha]),
         resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
-        differs ? treeMessages.requestedState({ state: nameText(wanted) }) : null,
+        differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
       kindWord: asGuest === undefined ? treeMessages.haResource() : guestKindWord(asGuest.kind),

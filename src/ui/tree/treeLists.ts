@@ -157,8 +157,8 @@ export class TreeLists {
 
   #cut(ids: readonly string[], branchId: string): readonly string[] {
     if (ids.length <= branchLimit) return ids;
-    const wanted = this.included !== null && ids.includes(this.included, branchLimit) ? [this.included] : [];
-    return [...ids.slice(0, branchLimit - wanted.length), ...wanted, moreId(branchId)];
+    const pinned = this.included !== null && ids.includes(this.included, branchLimit) ? [this.included] : [];
+    return [...ids.slice(0, branchLimit - pinned.length), ...pinned, moreId(branchId)];
   }
 
   /** Returns the parent of a row, or `null` for roots. */

@@ -300,9 +300,9 @@ function resourceLines(
   nowMs: number,
 ): FactLine[] {
   const rules = model.rulesNaming(clusterId, resource.sid).map(({ name }) => name);
-  const { wanted, restarts, moves, failback } = resourceWords(model, clusterId, resource);
+  const { requestState, restarts, moves, failback } = resourceWords(model, clusterId, resource);
   return [
-    [haTableMessages.requestState(), wanted.text],
+    [haTableMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],
     [commonMessages.node(), resource.node],
     [haTableMessages.group(), resource.group ?? undefined],

@@ -11,7 +11,7 @@ import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { beginUsage } from './usage.ts';
 
-const [baseUrl = '', wanted = '0'] = process.argv.slice(2);
+const [baseUrl = '', selected = '0'] = process.argv.slice(2);
 const startedMs = performance.now();
 const client = createHttpTransport({
   baseUrl,
@@ -42,7 +42,7 @@ const beganAtMs = beginUsage();
 connection.watch();
 const look = setInterval(() => {
   const guests = connection.store.list('guests').size;
-  if (guests < Number(wanted)) return;
+  if (guests < Number(selected)) return;
   clearInterval(look);
   process.stdout.write(
     `${JSON.stringify({ ready: true, beganAtMs, guests, tookMs: performance.now() - startedMs })}\n`,

@@ -184,16 +184,16 @@ export class Tree {
     await this.toggle(label, false);
   }
 
-  private async toggle(label: string, wanted: boolean): Promise<void> {
+  private async toggle(label: string, expanded: boolean): Promise<void> {
     await waitUntil(
-      `row "${label}" in ${this.title} to be ${wanted ? 'expanded' : 'collapsed'}`,
+      `row "${label}" in ${this.title} to be ${expanded ? 'expanded' : 'collapsed'}`,
       async () => {
         const row = this.row(label);
-        if ((await row.getAttribute('aria-expanded', { timeout: waitMs })) === String(wanted)) {
+        if ((await row.getAttribute('aria-expanded', { timeout: waitMs })) === String(expanded)) {
           return true;
         }
         await row.locator('.monaco-tl-twistie').click({ timeout: 5_000 });
-        await row.and(row.page().locator(`[aria-expanded="${wanted}"]`)).waitFor({ timeout: 5_000 });
+        await row.and(row.page().locator(`[aria-expanded="${expanded}"]`)).waitFor({ timeout: 5_000 });
         return true;
       },
       waitMs,

@@ -32,14 +32,14 @@ export async function command(
     const detail =
       typeof options === 'object' && options !== null && 'detail' in options ? options.detail : '';
     shownMessages.push(`${text}\n${detail}`);
-    return [options, ...offered].find((button) => buttons.some((wanted) => wanted === button));
+    return [options, ...offered].find((button) => buttons.some((expected) => expected === button));
   };
   const pick = (items: unknown, options: unknown) => {
-    const wanted = left.shift();
+    const expected = left.shift();
     const found = (items as readonly vscode.QuickPickItem[]).filter(({ label }) =>
-      wanted?.split('|').includes(label),
+      expected?.split('|').includes(label),
     );
-    assert.ok(found.length > 0, `${wanted} among ${JSON.stringify(items)}`);
+    assert.ok(found.length > 0, `${expected} among ${JSON.stringify(items)}`);
     return (options as vscode.QuickPickOptions).canPickMany === true ? found : found[0];
   };
   let run = async (): Promise<void> => {

@@ -70,15 +70,15 @@ function defineTests(lab: Lab): void {
     const template = track(await lab.createVm(layout.nodeA, { ide2: `${settings.sharedStorage}:cloudinit` }));
     await template.write('POST', '/template');
     const vm = track(lab.reserve('qemu'));
-    const wanted = { vmid: vm.vmid, node: layout.nodeB, name: 'from-template', cores: 2, tags: [lab.tag] };
-    const payload = { ...wanted, template_vmid: template.vmid, cloud_init: { user: 'ops' } };
+    const desired = { vmid: vm.vmid, node: layout.nodeB, name: 'from-template', cores: 2, tags: [lab.tag] };
+    const payload = { ...desired, template_vmid: template.vmid, cloud_init: { user: 'ops' } };
     assertSucceeded(await planAndApply({ op: 'create', kind: 'qemu', payload }));
     const { name, cores, ciuser } = await vm.config();
     assert.deepEqual(
       [await vm.node(), name, Number(cores), ciuser],
       [layout.nodeB, 'from-template', 2, 'ops'],
     );
-    assert.equal((await plan({ op: 'update', kind: 'qemu', payload: wanted })).verdicts[0]?.no_change, true);
+    assert.equal((await plan({ op: 'update', kind: 'qemu', payload: desired })).verdicts[0]?.no_change, true);
   });
 
   it('creates a container, and updates it while it is running', async () => {

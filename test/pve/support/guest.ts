@@ -103,10 +103,10 @@ export class Guest {
   }
 
   /** Starts, resumes or stops a guest that HA does not manage, unless it already has that status. */
-  async ensure(wanted: 'running' | 'stopped'): Promise<void> {
+  async ensure(desired: 'running' | 'stopped'): Promise<void> {
     const status = await this.status();
-    if (status === wanted) return;
-    const action = wanted === 'stopped' ? 'stop' : status === 'stopped' ? 'start' : 'resume';
+    if (status === desired) return;
+    const action = desired === 'stopped' ? 'stop' : status === 'stopped' ? 'start' : 'resume';
     await this.write('POST', `/status/${action}`);
   }
 

@@ -44,15 +44,15 @@ function merge(one: Shape | undefined, other: Shape): Shape {
 }
 
 /** How one shape differs from the one it should have, field by field. */
-export function shapeDifferences(wanted: Shape, found: Shape, at = 'data'): string[] {
-  if (typeof wanted === 'string' || typeof found === 'string')
-    return wanted === found ? [] : [`${at}: ${word(found)} in place of ${word(wanted)}`];
-  return [...new Set([...Object.keys(wanted), ...Object.keys(found)])].flatMap((key) => {
-    const [inWanted, inFound] = [wanted[key], found[key]];
+export function shapeDifferences(expected: Shape, found: Shape, at = 'data'): string[] {
+  if (typeof expected === 'string' || typeof found === 'string')
+    return expected === found ? [] : [`${at}: ${word(found)} in place of ${word(expected)}`];
+  return [...new Set([...Object.keys(expected), ...Object.keys(found)])].flatMap((key) => {
+    const [inExpected, inFound] = [expected[key], found[key]];
     const place = `${at}${key.startsWith('[') ? '' : '.'}${key}`;
     if (inFound === undefined) return [`${place}: missing`];
-    if (inWanted === undefined) return [`${place}: not in the real answer`];
-    return shapeDifferences(inWanted, inFound, place);
+    if (inExpected === undefined) return [`${place}: not in the real answer`];
+    return shapeDifferences(inExpected, inFound, place);
   });
 }
 

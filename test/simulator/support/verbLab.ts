@@ -168,20 +168,20 @@ function answerDifferences(recording: OperationRecording, result: CallResult): s
     return [`${result.status} ${result.reason} in place of ${status} ${reason}`];
   const { data = null, errors, message } = result.json();
   const found: string[] = [];
-  const compare = (what: string, got: unknown, wanted: unknown): void => {
-    if (JSON.stringify(got) !== JSON.stringify(wanted))
-      found.push(`${what} ${JSON.stringify(got)} in place of ${JSON.stringify(wanted)}`);
+  const compare = (what: string, got: unknown, expected: unknown): void => {
+    if (JSON.stringify(got) !== JSON.stringify(expected))
+      found.push(`${what} ${JSON.stringify(got)} in place of ${JSON.stringify(expected)}`);
   };
   compare('errors', errors, answer.errors);
   if (answer.message !== undefined) compare('message', message, answer.message);
   if (recording.task !== undefined) return found;
-  const wanted = answer.data ?? null;
+  const expected = answer.data ?? null;
   // Lists were recorded for the rows that matter.
-  const pairs = Array.isArray(wanted)
-    ? wanted.map((row: Row) => [row, (data as Row[]).find((other) => nameOfRow(other) === nameOfRow(row))])
-    : [[wanted, data]];
+  const pairs = Array.isArray(expected)
+    ? expected.map((row: Row) => [row, (data as Row[]).find((other) => nameOfRow(other) === nameOfRow(row))])
+    : [[expected, data]];
   for (const [row, own] of pairs) {
-    const name = Array.isArray(wanted) ? ` ${nameOfRow(row as Row)}` : '';
+    const name = Array.isArray(expected) ? ` ${nameOfRow(row as Row)}` : '';
     found.push(...shapeDifferences(shapeOf(row), shapeOf(own ?? null), `data${name}`));
     for (const key of comparedKeys)
       compare(`${key}${name}`, steady((own as Row | null)?.[key]), steady((row as Row | null)?.[key]));

@@ -58,7 +58,7 @@ export class ClusterSim implements CommandedCluster {
           lrmClockS: 0,
           shutdown: null,
           isLrmRestarting: false,
-          isCrmStopWanted: false,
+          isCrmStopRequested: false,
         },
       ]),
     );
@@ -164,8 +164,8 @@ export class ClusterSim implements CommandedCluster {
       const kind = node.shutdown;
       this.execute(`power ${node.name} off`, kind);
       if (kind === 'reboot') this.execute(`power ${node.name} on`, kind);
-    } else if (!node.isCrmStopWanted) throw new SimulationAbort('a CRM ended that nobody stopped');
-    node.isCrmStopWanted = false;
+    } else if (!node.isCrmStopRequested) throw new SimulationAbort('a CRM ended that nobody stopped');
+    node.isCrmStopRequested = false;
   }
 
   #lrmEnded(node: HostedNode): void {

@@ -31,9 +31,9 @@ export function compareRun(scenario: Scenario): Conformance {
 function firstDifference(events: readonly HaEvent[], expected: readonly HaEvent[]): string | null {
   for (let index = 0; index < Math.max(events.length, expected.length); index += 1) {
     const seen = textOf(events[index]);
-    const wanted = textOf(expected[index]);
-    if (seen !== wanted)
-      return `at ${expected[index]?.t ?? events[index]?.t} (event ${index + 1}): expected ${wanted}, got ${seen}`;
+    const expectedEvent = textOf(expected[index]);
+    if (seen !== expectedEvent)
+      return `at ${expected[index]?.t ?? events[index]?.t} (event ${index + 1}): expected ${expectedEvent}, got ${seen}`;
   }
   return null;
 }

@@ -12,5 +12,5 @@ export interface HostedNode extends SimulatedNode {
   lrmClockS: number;
   shutdown: ShutdownKind | null;
   isLrmRestarting: boolean;
-  isCrmStopWanted: boolean;
+  isCrmStopRequested: boolean;
 }

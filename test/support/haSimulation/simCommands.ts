@@ -132,7 +132,7 @@ function executeOnCrm(sim: CommandedCluster, node: HostedNode, words: readonly s
   switch (action) {
     case 'stop':
       if (node.crm === null) return;
-      node.isCrmStopWanted = true;
+      node.isCrmStopRequested = true;
       node.crm.requestExit();
       return;
     case 'start':

@@ -60,7 +60,7 @@ apiKeys:
   });
 
   it('reads UTF-8 and UTF-16 with any line endings', () => {
-    const wanted = parseConfigText(yaml);
+    const expected = parseConfigText(yaml);
     const saved: Readonly<Record<string, Buffer>> = {
       'UTF-8 with a BOM': Buffer.from(`\ufeff${yaml}`),
       'UTF-16': Buffer.from(`\ufeff${yaml}`, 'utf16le'),
@@ -73,7 +73,7 @@ apiKeys:
       'comment-only sections': Buffer.from(`${yaml}store:\n  # sqlite: store.db\nhistory:\n`),
     };
     for (const [how, bytes] of Object.entries(saved))
-      assert.deepEqual(parseConfigText(decodeConfig(bytes)), wanted, how);
+      assert.deepEqual(parseConfigText(decodeConfig(bytes)), expected, how);
   });
 
   it('explains syntax errors and missing values', () => {

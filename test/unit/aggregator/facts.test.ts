@@ -149,8 +149,8 @@ describe('failed tasks', () => {
     const records = { ...emptyRecords(), nodes: [buildNode('pve1'), buildNode('pve2')] };
     const get = async (path: string): Promise<unknown> =>
       path.startsWith('/nodes/pve1/') ? { data: [] } : [];
-    const wanted = { sinceS: 0, node: undefined };
-    const { tasks, unread } = await readFailedTasks({ key: 'prod', get }, records, wanted, new FakeClock());
+    const query = { sinceS: 0, node: undefined };
+    const { tasks, unread } = await readFailedTasks({ key: 'prod', get }, records, query, new FakeClock());
     assert.deepEqual(tasks, []);
     assert.deepEqual(
       unread.map(({ node, error }) => [node, error.code]),

@@ -1,7 +1,7 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { wantedName } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/guestParams.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
@@ -15,7 +15,7 @@ import { creationTask, foreignGuest, identifyCreationTask, leftOfCreation } from
 
 /** Verifies the creation or cloning of a guest. `path` is the path of the call. */
 export function creationJob(api: ClusterApi, diff: ReadDiff, path: string): TaskJob<ChangeEnd> {
-  const guest = { ...diff.payload, kind: diff.kind, name: wantedName(diff) };
+  const guest = { ...diff.payload, kind: diff.kind, name: desiredName(diff) };
   return {
     task: creationTask(diff, path),
     identify: (upids) => identifyCreationTask(api, diff, path, upids),

@@ -1,7 +1,7 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { wantedName } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/guestParams.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
@@ -45,7 +45,7 @@ export async function identifyCreationTask(
 /** Returns a sentence that explains why the new guest may not be ours, or `null` when it is. */
 export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<string | null> {
   const { vmid, node } = diff.payload;
-  const wanted = wantedName(diff);
+  const desired = desiredName(diff);
   let values: Readonly<Record<string, string>>;
   try {
     ({ values } = await readGuestConfig(api, node, diff.kind, vmid));
@@ -54,11 +54,11 @@ export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<str
     return applyResultMessages.ownerUnreadable({ vmid, error: why });
   }
   const name = values.name ?? values.hostname ?? null;
-  if (name !== wanted)
+  if (name !== desired)
     return applyResultMessages.nameMismatch({
       vmid,
       actual: name ?? applyResultMessages.unnamed(),
-      expected: wanted ?? applyResultMessages.unnamed(),
+      expected: desired ?? applyResultMessages.unnamed(),
     });
   return values.lock === undefined ? null : applyResultMessages.stillLocked({ vmid, lock: values.lock });
 }
@@ -74,7 +74,7 @@ export interface MadeGuest {
 /** Checks what a failed creation left behind, and returns the result of the change. */
 export async function leftOfCreation(
   api: ClusterApi,
-  { vmid, node, kind, name: wanted }: MadeGuest,
+  { vmid, node, kind, name: desired }: MadeGuest,
   why: string,
 ): Promise<ChangeEnd> {
   try {
@@ -82,7 +82,7 @@ export async function leftOfCreation(
       return endWith('none', 'error', applyResultMessages.creationFailed({ error: why }));
     const { values } = await readGuestConfig(api, node, kind, vmid);
     const name = values.name ?? values.hostname ?? null;
-    if (values.lock === undefined && name !== wanted)
+    if (values.lock === undefined && name !== desired)
       return endWith(
         'none',
         'error',

@@ -27,17 +27,17 @@ export async function setPendingTag(
     const { values, digest } = await readGuestConfig(api, node, kind, vmid);
     const tags = tagsIn(values.tags ?? '');
     if (tags.includes(pendingTag) === isOn) return;
-    const wanted = isOn ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
+    const desired = isOn ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
     if (attempt === 1) await announce();
     try {
       await sendChange(api, {
         method: 'PUT',
         path: `${guestPath(node, kind, vmid)}/config`,
         params: {
-          ...(wanted.length === 0 ? {} : { tags: wanted.join(';') }),
+          ...(desired.length === 0 ? {} : { tags: desired.join(';') }),
           ...(digest === null ? {} : { digest }),
         },
-        cleared: wanted.length === 0 ? ['tags'] : [],
+        cleared: desired.length === 0 ? ['tags'] : [],
       });
       return;
     } catch (error) {

@@ -14,8 +14,8 @@ import { gib } from './devices.ts';
  * @param live the configuration of the guest, or of the template that it is cloned from
  */
 export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, string>>): ReadDiff | null {
-  const { disk_gb: wanted, disk_total_mb: totalMb, ...payload } = diff.payload;
-  if ((wanted ?? totalMb) === undefined || payload.disks !== undefined) return diff;
+  const { disk_gb: desired, disk_total_mb: totalMb, ...payload } = diff.payload;
+  if ((desired ?? totalMb) === undefined || payload.disks !== undefined) return diff;
   const disks = Object.keys(live).filter(
     (key) =>
       isDiskKey(diff.kind, key) && /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) && !isDrive(live[key] ?? ''),
@@ -35,13 +35,13 @@ export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, strin
   }
   // In an update, `disk_gb` may be the total in MB from NetBox. For a clone, 2048 means 2 TiB, not the template's 2
   // GiB.
-  if (wanted === undefined || (diff.op === 'update' && isSum(wanted, 1))) return { ...diff, payload };
-  if (diff.kind === 'lxc') return sized(diff, payload, 'rootfs', wanted);
+  if (desired === undefined || (diff.op === 'update' && isSum(desired, 1))) return { ...diff, payload };
+  if (diff.kind === 'lxc') return sized(diff, payload, 'rootfs', desired);
   const order = parsePropertyString(live.boot ?? '')
     .pairs.get('order')
     ?.split(';') ?? [live.bootdisk ?? ''];
   const key = order.find((name) => disks.includes(name)) ?? only;
-  return key === undefined ? null : sized(diff, payload, key, wanted);
+  return key === undefined ? null : sized(diff, payload, key, desired);
 }
 
 function sized(diff: ReadDiff, payload: ReadDiff['payload'], key: string, sizeGib: number): ReadDiff {

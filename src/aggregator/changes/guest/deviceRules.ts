@@ -1,8 +1,8 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { optionForms } from './deviceOptions.ts';
-import type { WantedDevice } from './devices.ts';
-import { wantedDisks, wantedNics, wantedRoot } from './guestParams.ts';
+import type { DesiredDevice } from './devices.ts';
+import { desiredDisks, desiredNics, desiredRoot } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { nicModels } from './mergeDevice.ts';
 
@@ -48,7 +48,7 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
   };
   const seen = new Set<string>();
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
-  const validate = ({ key, value, ignored }: WantedDevice, field: 'disks' | 'nics'): void => {
+  const validate = ({ key, value, ignored }: DesiredDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
       blocked('device_not_offered', invalidKeyMessage(kind, field, shown(key)), field);
       return;
@@ -107,10 +107,10 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
       }
     }
   };
-  const root = kind === 'lxc' ? wantedRoot(payload) : null;
+  const root = kind === 'lxc' ? desiredRoot(payload) : null;
   if (root !== null) validate(root, 'disks');
-  for (const disk of wantedDisks(kind, payload)) validate(disk, 'disks');
-  for (const nic of wantedNics(payload)) validate(nic, 'nics');
+  for (const disk of desiredDisks(kind, payload)) validate(disk, 'disks');
+  for (const nic of desiredNics(payload)) validate(nic, 'nics');
   return findings;
 }
 

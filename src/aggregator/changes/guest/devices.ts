@@ -22,7 +22,7 @@ export type VolumeSource =
   | { readonly kind: 'existing'; readonly volid: string };
 
 /** A desired disk or network interface, with its configuration key resolved. */
-export interface WantedDevice {
+export interface DesiredDevice {
   /** `scsi0`, `net0`, `mp0`, … */
   readonly key: string;
   /** Value for a device that does not exist yet. */
@@ -45,11 +45,11 @@ const naming = new Set(['key', 'name', 'slot', 'value', 'config', 'storage', 'si
  * @param prefix the key prefix for entries that are numbered by position
  * @param defaultStorage the storage for disks that specify none
  */
-export function wantedDevices(
+export function desiredDevices(
   entries: readonly DevicePayload[],
   prefix: 'scsi' | 'mp' | 'net',
   defaultStorage: string | null,
-): WantedDevice[] {
+): DesiredDevice[] {
   return entries.map((entry, index) => {
     const key = text(entry.key) ?? text(entry.slot) ?? deviceName(text(entry.name)) ?? `${prefix}${index}`;
     const ready = text(entry.value) ?? text(entry.config);

@@ -3,7 +3,7 @@ import { redactText } from '../../../base/redact.ts';
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { settingParams, wantedDisks, wantedName, wantedNics } from './guestParams.ts';
+import { settingParams, desiredDisks, desiredName, desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { changingOptions, liveDiskWish } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
@@ -46,22 +46,22 @@ export function guestChanges(
     if (value === '') cleared.push(key);
     else params[key] = value;
   };
-  const name = wantedName(diff);
+  const name = desiredName(diff);
   if (name !== null) set(kind === 'lxc' ? 'hostname' : 'name', name);
   const { nics: _nics, ...withoutNics } = payload;
   for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
-    const wanted = key === 'description' ? restoreRedacted(String(value), live.description) : value;
-    if (wanted === null) findings.push({ ...redactedTextRejection, verdict: 'blocked', field: key });
-    else set(key, key === 'tags' ? withPendingTagOf(live.tags ?? '', String(wanted)) : wanted);
+    const desired = key === 'description' ? restoreRedacted(String(value), live.description) : value;
+    if (desired === null) findings.push({ ...redactedTextRejection, verdict: 'blocked', field: key });
+    else set(key, key === 'tags' ? withPendingTagOf(live.tags ?? '', String(desired)) : desired);
   }
-  for (const nic of wantedNics(payload)) {
+  for (const nic of desiredNics(payload)) {
     const before = live[nic.key];
     set(
       nic.key,
       before === undefined ? String(settingParams(kind, payload)[nic.key]) : mergeNic(before, nic.value),
     );
   }
-  for (const disk of wantedDisks(kind, payload)) {
+  for (const disk of desiredDisks(kind, payload)) {
     const before = live[disk.key];
     if (before === undefined) set(disk.key, disk.value);
     else {

@@ -2,35 +2,35 @@ import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams } from './cloudInit.ts';
-import { sourceOf, type WantedDevice, wantedDevices } from './devices.ts';
+import { sourceOf, type DesiredDevice, desiredDevices } from './devices.ts';
 import { nicModels } from './mergeDevice.ts';
 
 /** Converts a payload to the parameters of Proxmox's create, clone and configuration calls. */
 
 /** Returns the disks of a payload. `disk_gb` describes the first disk of a new VM. */
-export function wantedDisks(kind: 'qemu' | 'lxc', payload: GuestPayload): WantedDevice[] {
+export function desiredDisks(kind: 'qemu' | 'lxc', payload: GuestPayload): DesiredDevice[] {
   const storage = payload.storage ?? null;
   if (payload.disks !== undefined)
-    return wantedDevices(payload.disks, kind === 'qemu' ? 'scsi' : 'mp', storage);
+    return desiredDevices(payload.disks, kind === 'qemu' ? 'scsi' : 'mp', storage);
   if (kind === 'qemu' && payload.disk_gb !== undefined && payload.template_vmid === undefined)
-    return wantedDevices([{ key: 'scsi0', size_gib: payload.disk_gb }], 'scsi', storage);
+    return desiredDevices([{ key: 'scsi0', size_gib: payload.disk_gb }], 'scsi', storage);
   return [];
 }
 
 /** Returns the root volume of a new container; `null` uses Proxmox's default. */
-export function wantedRoot({ rootfs, storage, disk_gb: size }: GuestPayload): WantedDevice | null {
+export function desiredRoot({ rootfs, storage, disk_gb: size }: GuestPayload): DesiredDevice | null {
   const value = rootfs ?? (storage !== undefined && size !== undefined ? `${storage}:${size}` : null);
   if (value === null) return null;
   return { key: 'rootfs', value, source: sourceOf(value), options: value, ignored: [] };
 }
 
 /** Returns the network interfaces of a payload. */
-export function wantedNics(payload: GuestPayload): WantedDevice[] {
-  return wantedDevices(payload.nics ?? [], 'net', null);
+export function desiredNics(payload: GuestPayload): DesiredDevice[] {
+  return desiredDevices(payload.nics ?? [], 'net', null);
 }
 
 /** Returns the guest's name, which is the hostname for a container. */
-export function wantedName({
+export function desiredName({
   kind,
   payload,
 }: {
@@ -50,7 +50,7 @@ export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Reco
   if (payload.description !== undefined) params.description = payload.description;
   if (payload.tags !== undefined) params.tags = payload.tags.join(';');
   if (payload.onboot !== undefined) params.onboot = payload.onboot ? 1 : 0;
-  for (const nic of wantedNics(payload))
+  for (const nic of desiredNics(payload))
     params[nic.key] = kind === 'qemu' ? withModel(nic.value) : withName(nic.key, nic.value);
   if (kind === 'qemu' && payload.cloud_init !== undefined)
     Object.assign(params, cloudInitParams(payload.cloud_init));
@@ -60,9 +60,9 @@ export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Reco
 /** Returns the parameters of `POST /nodes/{node}/qemu`. */
 export function createQemuParams(payload: GuestPayload): PveParams {
   const params: Record<string, string | number> = { vmid: payload.vmid, ...settingParams('qemu', payload) };
-  const name = wantedName({ kind: 'qemu', payload });
+  const name = desiredName({ kind: 'qemu', payload });
   if (name !== null) params.name = name;
-  const disks = wantedDisks('qemu', payload);
+  const disks = desiredDisks('qemu', payload);
   for (const disk of disks) params[disk.key] = disk.value;
   if (disks.some(({ key }) => key.startsWith('scsi'))) params.scsihw = 'virtio-scsi-single';
   if (payload.iso !== undefined) params.ide2 = `${payload.iso},media=cdrom`;
@@ -80,13 +80,13 @@ export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PvePa
     ...settingParams('lxc', payload),
     unprivileged: payload.unprivileged === false ? 0 : 1,
   };
-  const name = wantedName(diff);
+  const name = desiredName(diff);
   if (name !== null) params.hostname = name;
   if (payload.ostemplate !== undefined) params.ostemplate = payload.ostemplate;
   if (payload.storage !== undefined) params.storage = payload.storage;
-  const root = wantedRoot(payload);
+  const root = desiredRoot(payload);
   if (root !== null) params.rootfs = root.value;
-  for (const disk of wantedDisks('lxc', payload)) params[disk.key] = disk.value;
+  for (const disk of desiredDisks('lxc', payload)) params[disk.key] = disk.value;
   if (payload.password !== undefined) params.password = payload.password;
   const keys = payload.cloud_init?.ssh_keys;
   if (keys !== undefined) params['ssh-public-keys'] = keys.join('\n');
@@ -97,7 +97,7 @@ export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PvePa
 export function cloneParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams {
   const { kind, payload } = diff;
   const params: Record<string, string | number> = { newid: payload.vmid, target: payload.node };
-  const name = wantedName(diff);
+  const name = desiredName(diff);
   if (name !== null) params[kind === 'lxc' ? 'hostname' : 'name'] = name;
   const full = payload.full_clone !== false;
   params.full = full ? 1 : 0;

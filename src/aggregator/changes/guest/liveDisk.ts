@@ -1,6 +1,6 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import { gib, sourceOf, type WantedDevice } from './devices.ts';
+import { gib, sourceOf, type DesiredDevice } from './devices.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 
 /** Checks requested changes to an existing disk. */
@@ -16,7 +16,7 @@ export interface LiveDiskWish {
  * Plans the change to an existing disk. It can be enlarged, even while the guest runs, but not moved, replaced or
  * shrunk.
  */
-export function liveDiskWish(disk: WantedDevice, live: string): LiveDiskWish {
+export function liveDiskWish(disk: DesiredDevice, live: string): LiveDiskWish {
   const { head, pairs } = parsePropertyString(live);
   const finding = (code: string, message: string): LiveDiskWish => ({
     findings: [{ code, verdict: 'blocked', message, field: 'disks' }],

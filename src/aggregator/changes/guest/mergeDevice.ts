@@ -44,9 +44,9 @@ export function withModel(card: PropertyString): PropertyString {
  * Merges desired options into a network interface. Unspecified options are kept, especially the MAC address. Returns
  * `live` unchanged when nothing differs.
  */
-export function mergeNic(live: string, wanted: string): string {
+export function mergeNic(live: string, desired: string): string {
   const now = withModel(parsePropertyString(live));
-  const wish = withModel(parsePropertyString(wanted));
+  const wish = withModel(parsePropertyString(desired));
   if (!differs(now, wish)) return live;
   const { model, macaddr, ...others } = Object.fromEntries([...now.pairs, ...wish.pairs]);
   // Proxmox writes a VM's interface with `model=MAC` first.
@@ -59,8 +59,8 @@ export function mergeNic(live: string, wanted: string): string {
 }
 
 /** Merges desired options into a disk, and keeps its volume. */
-export function mergeDisk(live: string, wanted: string): string {
-  const wish = parsePropertyString(wanted);
+export function mergeDisk(live: string, desired: string): string {
+  const wish = parsePropertyString(desired);
   const now = parsePropertyString(live);
   if (!differs(now, wish)) return live;
   return formatPropertyString({ head: now.head, pairs: new Map([...now.pairs, ...wish.pairs]) });

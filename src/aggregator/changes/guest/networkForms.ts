@@ -3,7 +3,7 @@ import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { cloudInitParams } from './cloudInit.ts';
-import { wantedNics } from './guestParams.ts';
+import { desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { isPublicKey } from './publicKey.ts';
 
@@ -42,7 +42,7 @@ export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanF
     if (!isPublicKey(line))
       blocked('cloud_init.ssh_keys', guestSettingMessages.incompletePublicKey({ position: index + 1 }));
   if (kind === 'lxc')
-    for (const { key, value } of wantedNics(payload))
+    for (const { key, value } of desiredNics(payload))
       for (const fault of addressFaults(value)) blocked('nics', `${key}: ${fault}`);
   return findings;
 }

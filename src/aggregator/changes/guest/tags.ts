@@ -10,7 +10,7 @@ export function tagsIn(text: string): string[] {
  * Returns the desired tags, with the pending-deletion tag exactly if the guest has it. An update neither sets nor
  * removes that tag.
  */
-export function withPendingTagOf(live: string, wanted: string): string {
-  const others = tagsIn(wanted).filter((tag) => tag !== pendingTag);
+export function withPendingTagOf(live: string, desired: string): string {
+  const others = tagsIn(desired).filter((tag) => tag !== pendingTag);
   return (tagsIn(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
 }

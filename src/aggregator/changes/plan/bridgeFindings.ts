@@ -3,7 +3,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
-import { wantedNics } from '../guest/guestParams.ts';
+import { desiredNics } from '../guest/guestParams.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -19,15 +19,15 @@ export async function bridgeFindings(
   node: string,
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  const wanted = wantedNics(payload).flatMap(({ key, value }) => {
+  const desired = desiredNics(payload).flatMap(({ key, value }) => {
     const bridge = parsePropertyString(value).pairs.get('bridge');
     return bridge === undefined ? [] : [{ key, bridge }];
   });
-  if (wanted.length === 0) return [];
+  if (desired.length === 0) return [];
   const bridges = await probe.bridges(node);
   if (bridges === null)
     return [warning('bridges_unknown', planFindingMessages.bridgesUnknown({ node }), 'nics')];
-  return wanted
+  return desired
     .filter(({ bridge }) => !bridges.includes(bridge))
     .map(({ key, bridge }) =>
       blocked(

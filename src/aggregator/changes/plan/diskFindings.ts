@@ -1,7 +1,7 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import type { WantedDevice } from '../guest/devices.ts';
+import type { DesiredDevice } from '../guest/devices.ts';
 import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -20,7 +20,7 @@ export interface DiskContext {
  */
 export async function newDiskFindings(
   { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
-  disk: WantedDevice,
+  disk: DesiredDevice,
   { probe, facts, storage }: DiskContext,
 ): Promise<PlanFinding[]> {
   const field = disk.key === 'rootfs' ? 'rootfs' : 'disks';
@@ -67,7 +67,7 @@ export async function newDiskFindings(
 }
 
 /** Proxmox's API excludes a container's mount point from backups by default, although its web UI includes it. */
-function backupFindings({ key, options }: WantedDevice): PlanFinding[] {
+function backupFindings({ key, options }: DesiredDevice): PlanFinding[] {
   if (!key.startsWith('mp') || parsePropertyString(options).pairs.has('backup')) return [];
   return [note('volume_not_backed_up', planFindingMessages.notBackedUp({ disk: key }), 'disks')];
 }

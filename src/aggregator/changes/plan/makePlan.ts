@@ -9,7 +9,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
-import { wantedName } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkForms.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
@@ -194,7 +194,7 @@ async function prepare(
   if (diff.op !== 'delete') {
     const devices = deviceFindings(diff);
     // No call can be prepared for an invalid device.
-    if (devices.length > 0) return blockedChange([...before, ...devices], 'devices', wantedName(diff), node);
+    if (devices.length > 0) return blockedChange([...before, ...devices], 'devices', desiredName(diff), node);
     before.push(...fieldFindings(diff), ...networkFindings(diff));
   }
   const prepared = await prepareReadable(diff, probe, ledgers, context);
@@ -231,7 +231,7 @@ async function prepareReadable(
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     const message = planFindingMessages.dependencyUnreadable({ error: error.message });
-    return blockedChange([blocked('not_readable', message)], 'not readable', wantedName(diff), node);
+    return blockedChange([blocked('not_readable', message)], 'not readable', desiredName(diff), node);
   }
 }
 

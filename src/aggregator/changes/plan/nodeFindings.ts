@@ -35,10 +35,10 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
  */
 export function processorFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
   const cpus = facts.nodes.find(({ name }) => name === node)?.cpus ?? null;
-  const wanted = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
-  return cpus === null || wanted <= cpus
+  const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
+  return cpus === null || desired <= cpus
     ? []
-    : [warning('cores_exceed_node', planFindingMessages.tooManyCpus({ node, vcpus: wanted, cpus }), 'cores')];
+    : [warning('cores_exceed_node', planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus }), 'cores')];
 }
 
 /**

@@ -9,7 +9,7 @@ import { isDiskKey } from '../guest/deviceRules.ts';
 import { gib } from '../guest/devices.ts';
 import { growCalls } from '../guest/growDisks.ts';
 import { memoryOf } from '../guest/guestChanges.ts';
-import { cloneParams, settingParams, wantedDisks } from '../guest/guestParams.ts';
+import { cloneParams, settingParams, desiredDisks } from '../guest/guestParams.ts';
 import { liveDiskWish } from '../guest/liveDisk.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
@@ -194,7 +194,7 @@ export async function prepareClone(
       blocked('disk_unclear', planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }), 'disk_gb'),
     );
   const grown = new Map<string, number>();
-  for (const disk of wantedDisks(kind, settled?.payload ?? { ...payload, disk_gb: undefined })) {
+  for (const disk of desiredDisks(kind, settled?.payload ?? { ...payload, disk_gb: undefined })) {
     const live = config.values[disk.key];
     if (live === undefined) {
       findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: ledgers.storage })));

@@ -5,9 +5,9 @@ import { readable } from '../guest/guestChanges.ts';
 import {
   createLxcParams,
   createQemuParams,
-  wantedDisks,
-  wantedName,
-  wantedRoot,
+  desiredDisks,
+  desiredName,
+  desiredRoot,
 } from '../guest/guestParams.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
@@ -33,7 +33,7 @@ export async function prepareCreate(
   const facts = await probe.facts();
   const { kind, payload } = diff;
   const { vmid, node } = payload;
-  const name = wantedName(diff);
+  const name = desiredName(diff);
   const findings: PlanFinding[] = [];
   const taken = facts.guests.get(vmid);
   if (taken !== undefined)
@@ -59,10 +59,10 @@ export async function prepareCreate(
     return blockedChange(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
 
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
-  const root = kind === 'lxc' && payload.template_vmid === undefined ? wantedRoot(payload) : null;
+  const root = kind === 'lxc' && payload.template_vmid === undefined ? desiredRoot(payload) : null;
   const context = { probe, facts, storage: ledgers.storage };
   if (payload.template_vmid === undefined)
-    for (const disk of [...(root === null ? [] : [root]), ...wantedDisks(kind, payload)])
+    for (const disk of [...(root === null ? [] : [root]), ...desiredDisks(kind, payload)])
       findings.push(...(await newDiskFindings(diff, disk, context)));
   if (payload.iso !== undefined)
     findings.push(...(await fileFindings(probe, facts, node, payload.iso, 'iso', 'iso')));
@@ -89,7 +89,7 @@ export async function prepareCreate(
       findings.push(blocked('ostemplate_missing', planFindingMessages.osTemplateMissing(), 'ostemplate'));
     else
       findings.push(...(await fileFindings(probe, facts, node, payload.ostemplate, 'vztmpl', 'ostemplate')));
-    if (root === null && wantedDisks(kind, payload).length > 0)
+    if (root === null && desiredDisks(kind, payload).length > 0)
       findings.push(blocked('rootfs_missing', planFindingMessages.rootVolumeMissing(), 'disk_gb'));
     // Without an explicit root volume, Proxmox creates one of 4 GiB, by default on `local`.
     const size = root === null ? defaultRootGib : null;

@@ -10,7 +10,7 @@ import { isNicKey } from '../guest/deviceRules.ts';
 import { gib } from '../guest/devices.ts';
 import { growCalls } from '../guest/growDisks.ts';
 import { guestChanges, readable } from '../guest/guestChanges.ts';
-import { wantedDisks } from '../guest/guestParams.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
 import { inGuestTerms } from '../guest/netBoxFields.ts';
 import { needsGuestOff } from '../guest/offlineKeys.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
@@ -111,7 +111,7 @@ export async function prepareUpdate(
   const waiting = waitingFor(settled, state);
   findings.push(...deviceFindings);
   const context = { probe, facts, storage: ledgers.storage };
-  const added = wantedDisks(kind, settled.payload).filter(({ key }) => state.next[key] === undefined);
+  const added = desiredDisks(kind, settled.payload).filter(({ key }) => state.next[key] === undefined);
   for (const disk of added) findings.push(...(await newDiskFindings(settled, disk, context)));
   findings.push(
     ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),

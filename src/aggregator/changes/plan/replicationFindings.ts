@@ -1,6 +1,6 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import type { WantedDevice } from '../guest/devices.ts';
+import type { DesiredDevice } from '../guest/devices.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { DiskContext } from './diskFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -11,7 +11,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
  */
 export async function replicationFindings(
   { vmid, node }: { readonly vmid: number; readonly node: string },
-  added: readonly WantedDevice[],
+  added: readonly DesiredDevice[],
   { probe, facts }: Pick<DiskContext, 'probe' | 'facts'>,
 ): Promise<PlanFinding[]> {
   const alone = added.flatMap(({ key, source, options }) => {

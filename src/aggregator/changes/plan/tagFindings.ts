@@ -18,10 +18,10 @@ export async function tagFindings(
 ): Promise<PlanFinding[]> {
   if (after === undefined) return [];
   const now = tagsIn(before ?? '');
-  const wanted = tagsIn(String(after));
+  const desired = tagsIn(String(after));
   const changed = [
-    ...now.filter((tag) => !wanted.includes(tag)),
-    ...wanted.filter((tag) => !now.includes(tag)),
+    ...now.filter((tag) => !desired.includes(tag)),
+    ...desired.filter((tag) => !now.includes(tag)),
   ];
   if (changed.length === 0) return [];
   const { isFree, registered, allowed, isAdministrator } = await probe.tagRules();

@@ -75,13 +75,13 @@ export class RunEngine {
   }
 
   /** Starts a run, or returns the run that an identical concurrent request just started. */
-  async begin(wanted: NewRun, work: RunWork): Promise<RunWithItems> {
+  async begin(newRun: NewRun, work: RunWork): Promise<RunWithItems> {
     const { store, clock, journal } = this.#options;
-    const { uuid, cluster, actor, requestHash, planHash, items } = wanted;
+    const { uuid, cluster, actor, requestHash, planHash, items } = newRun;
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
-      action: wanted.action,
+      action: newRun.action,
       cluster: cluster.key,
       target: `run/${uuid}`,
       details: { changes: items.length, plan_hash: planHash, run_uuid: uuid },
@@ -102,11 +102,11 @@ export class RunEngine {
       lease_owner: `${this.#options.owner}/${randomUUID()}`,
       lease_expires_at_ms: nowMs + leaseMs,
       audit_entry_id: entry,
-      key_id: wanted.canContinue === true ? actor.keyId : null,
-      at_once: wanted.atOnce,
+      key_id: newRun.canContinue === true ? actor.keyId : null,
+      at_once: newRun.atOnce,
       active_at_ms: nowMs,
       pause_reason: null,
-      drain_node: wanted.drainNode ?? null,
+      drain_node: newRun.drainNode ?? null,
       remaining_json: null,
     };
     if (!(await store.runs.create(run, items, planEvent({ run, items })))) {

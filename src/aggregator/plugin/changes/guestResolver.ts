@@ -230,8 +230,8 @@ export class GuestResolver implements Disposable {
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
     const main = await this.main();
     const [links, { changes, client }] = await Promise.all([this.#links(), this.#readBranch(origin)]);
-    const idsOf = (wanted: readonly IntentDiff[]): number[] => [
-      ...new Set(wanted.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
+    const idsOf = (selectedDiffs: readonly IntentDiff[]): number[] => [
+      ...new Set(selectedDiffs.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
     ];
     const [retained, deleted] = await Promise.all([
       readVms(client, idsOf(diffs.filter(({ op }) => op !== 'delete'))),

@@ -38,14 +38,14 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
       const requested = Object.fromEntries(
         Object.entries(query).filter(([name]) => !/^(overwrite|netbox|proxmox)_/.test(name)),
       );
-      const wanted = {
+      const stageRequest = {
         ...target,
         stage: 'devices' as const,
         choice: { name: JSON.stringify([kind, requested]), object, isWanted: isPart[kind] },
         startedBy: identityOf(request).actor,
       };
       const result = await plugin.stages
-        .run(wanted, () => undefined, new AbortController().signal)
+        .run(stageRequest, () => undefined, new AbortController().signal)
         .catch((error: unknown) => {
           throw ReplyError.application(
             502,

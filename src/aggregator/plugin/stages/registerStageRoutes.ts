@@ -48,13 +48,13 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
 }
 
 /** Selects the changes that belong to the VMs with these NetBox IDs. */
-function machines(wanted: ReadonlySet<number>, isPart: (change: Change) => boolean): StageChoice {
+function machines(vmIds: ReadonlySet<number>, isPart: (change: Change) => boolean): StageChoice {
   return {
-    name: `machines ${[...wanted].join()}`,
+    name: `machines ${[...vmIds].join()}`,
     object: null,
-    isWanted: (change, ids) =>
+    isSelected: (change, ids) =>
       change.subject?.startsWith('vm:') === true &&
-      wanted.has(ids.get(change.subject) ?? 0) &&
+      vmIds.has(ids.get(change.subject) ?? 0) &&
       isPart(change),
   };
 }

@@ -9,7 +9,7 @@ export interface StageChoice {
   /** Key of the cluster, node or guest that must exist in NetBox afterward, or `null`. */
   readonly object: string | null;
   /** @param ids NetBox IDs by key */
-  isWanted(change: Change, ids: ReadonlyMap<string, number>): boolean;
+  isSelected(change: Change, ids: ReadonlyMap<string, number>): boolean;
 }
 
 /** The clusters and stages that a plugin job will request, in order. */

@@ -224,7 +224,7 @@ export class StageRunner implements Disposable {
     const { run, plan, staged } = comparison;
     const { ids } = staged;
     const part = staged.take((change) =>
-      choice === null ? stageOf(change) === stage : choice.isWanted(change, ids),
+      choice === null ? stageOf(change) === stage : choice.isSelected(change, ids),
     );
     const outcome = await this.#write(turn, part, run);
     staged.note(outcome.ids);

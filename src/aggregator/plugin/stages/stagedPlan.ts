@@ -25,8 +25,8 @@ export class StagedPlan {
   }
 
   /** Returns the next part: the selected changes and their dependencies. */
-  take(isWanted: (change: Change) => boolean): NetBoxPlan {
-    const selected = keepNeeded(this.#left, isWanted);
+  take(isSelected: (change: Change) => boolean): NetBoxPlan {
+    const selected = keepNeeded(this.#left, isSelected);
     const taken = new Set(selected);
     this.#left = this.#left.filter((change) => !taken.has(change));
     const keys = new Set(selected.map(({ key }) => key));

@@ -34,19 +34,19 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
   const { snapshot, difference, subjects } = chosen;
-  const wanted = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
+  const pending = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
     entries.filter(
       ({ subject }) =>
         subjects.length === 0 || subjects.includes(subject) || subjects.includes(`cluster:${cluster}`),
     ),
   );
-  if (wanted.length === 0)
+  if (pending.length === 0)
     throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(snapshot) }));
   const update = netboxCommandMessages.updateButton();
   const answer = await showModal(
-    netboxCommandMessages.updateQuestion({ count: wanted.length, host: hostOf(snapshot) }),
+    netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
     listed(
-      wanted.map(
+      pending.map(
         ({ subject, words }) =>
           `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
       ),
@@ -54,7 +54,7 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
     update,
   );
   if (answer !== update) return;
-  const request = subjects.length === 0 ? {} : { subjects: wanted.map(({ subject }) => subject) };
+  const request = subjects.length === 0 ? {} : { subjects: pending.map(({ subject }) => subject) };
   await send(views, snapshot, request);
 }
 

@@ -31,7 +31,7 @@ export async function compareSnapshots(
   { model, registry }: Services,
   write: WriteFeature,
   guestId: string,
-  wanted: string | undefined,
+  snapshotName: string | undefined,
 ): Promise<void> {
   const guest = model.guest(guestId);
   const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
@@ -39,7 +39,7 @@ export async function compareSnapshots(
     throw new OperatorError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;
   const who = changeLabel(guest);
-  const sides = wanted === undefined ? await pickSides(active.connection, guest, who) : [wanted, null];
+  const sides = snapshotName === undefined ? await pickSides(active.connection, guest, who) : [snapshotName, null];
   if (sides === undefined) return;
   const [left, right] = sides.map((snapshot) => ({
     connectionId: active.setting.id,

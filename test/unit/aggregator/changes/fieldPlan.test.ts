@@ -8,7 +8,7 @@ type Kind = 'qemu' | 'lxc';
 type Way = 'make' | 'clone' | 'update';
 
 /** A value for each field that differs from the current one. */
-const wanted: Readonly<Record<string, unknown>> = {
+const desired: Readonly<Record<string, unknown>> = {
   name: 'other-name',
   hostname: 'other-name',
   description: 'new notes',
@@ -83,7 +83,7 @@ describe('the fields of a plan', () => {
 
   it('are all covered by this test', () => {
     assert.deepEqual(
-      [...Object.keys(wanted), 'vmid', 'node'].sort(),
+      [...Object.keys(desired), 'vmid', 'node'].sort(),
       Object.keys(guestPayloadSchema.shape).sort(),
     );
   });
@@ -92,7 +92,7 @@ describe('the fields of a plan', () => {
     for (const way of ['make', 'clone', 'update'] as const)
       it(`either change a call or are blocked by name (${way}, ${kind})`, async () => {
         const { calls: before } = await planned(kind, way, {});
-        for (const [field, sample] of Object.entries(wanted)) {
+        for (const [field, sample] of Object.entries(desired)) {
           const value = field === 'disks' && kind === 'qemu' ? [{ key: 'scsi1', value: 'ceph:1' }] : sample;
           // These values are already in the base payload, or are Proxmox's default.
           if (field in base[kind][way] || (field === 'unprivileged' && kind === 'lxc' && way === 'make'))
@@ -128,7 +128,7 @@ describe('the fields of a plan', () => {
       'cloud_init.network',
     ],
     ['lxc', 'update', { password: 'never shown' }, 'password'],
-    ['lxc', 'update', { cloud_init: wanted.cloud_init }, 'cloud_init'],
+    ['lxc', 'update', { cloud_init: desired.cloud_init }, 'cloud_init'],
     ['lxc', 'make', { iso: 'local:iso/debian-13.iso' }, 'iso'],
     ['lxc', 'make', { storage: 'ceph', rootfs: 'ceph:8', disk_gb: 9 }, 'disk_gb'],
   ];

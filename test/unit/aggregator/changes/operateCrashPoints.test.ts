@@ -13,7 +13,7 @@ const steps = [
   { operation: 'start', vmid: 105 },
   { operation: 'shutdown', vmid: 106 },
 ] as const;
-const wanted = { 105: 'running', 106: 'stopped' } as const;
+const desired = { 105: 'running', 106: 'stopped' } as const;
 
 /** Returns a fake cluster that starts and shuts down guests in listed tasks of five seconds. */
 function worldOf(clock: FakeClock): World {
@@ -80,7 +80,7 @@ describe('a process that is killed during guest operations', () => {
           const end = `${where}: ${operation} ended ${item.status}, ${item.message}`;
           ends.add(`${operation} ${item.status}`);
           assert.notEqual(item.ended_at_ms, null, end);
-          const isSo = rows.find((row) => row.vmid === vmid)?.status === wanted[vmid];
+          const isSo = rows.find((row) => row.vmid === vmid)?.status === desired[vmid];
           assert.equal(isSo, sent === 1, end);
           assert.equal(item.status, isSo ? 'succeeded' : item.status, end);
           if (!isSo) assert.ok(['cancelled', 'failed'].includes(item.status), end);

@@ -99,11 +99,11 @@ describe('the pending-deletion tag', () => {
   });
 
   it('is neither removed nor set by an update', async () => {
-    const update = async (runUuid: string, vmid: number, wanted: string[]) => {
+    const update = async (runUuid: string, vmid: number, desired: string[]) => {
       await harness.service.apply.start(harness.cluster, actorNamed('mira'), {
         runUuid,
         planHash: null,
-        diffs: [{ op: 'update', kind: 'qemu', payload: { vmid, node: 'pve1', tags: wanted } }],
+        diffs: [{ op: 'update', kind: 'qemu', payload: { vmid, node: 'pve1', tags: desired } }],
       });
       await harness.clock.advance(5_000);
     };

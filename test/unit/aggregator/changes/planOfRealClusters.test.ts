@@ -458,9 +458,9 @@ describe('a plan', () => {
           ...more,
         });
       };
-      const wanted = clone({ cores: 4, nics: [{ bridge: 'vmbr0', tag: 5 }] });
+      const desired = clone({ cores: 4, nics: [{ bridge: 'vmbr0', tag: 5 }] });
       grant(usual);
-      const [change] = await plan(wanted);
+      const [change] = await plan(desired);
       assert.equal(change?.reason, 'token_lacks_privilege');
       const lacks = change?.findings.map(({ message }) => message).join(' ') ?? '';
       assert.match(
@@ -479,7 +479,7 @@ describe('a plan', () => {
         }),
       );
       grant([...usual, 'VM.Config.Network'], { '/sdn/zones/localnetwork/vmbr0/5': { 'SDN.Use': 0 } });
-      assert.deepEqual(await codesOf(wanted), [], 'the VLAN alone is enough');
+      assert.deepEqual(await codesOf(desired), [], 'the VLAN alone is enough');
       grant(usual, { '/storage/ceph': { 'Datastore.Audit': 1 } });
       assert.deepEqual(
         await codesOf(clone({})),
@@ -588,8 +588,8 @@ describe('a plan', () => {
     it('does not limit a container that can use all CPUs of its node', async () => {
       cluster.change(201, { maxcpu: 16 });
       cluster.setConfig('pve2', 'lxc', 201, { hostname: 'dns', digest: 'd' });
-      const cores = async (wanted: number) => {
-        const diff: IntentDiff = { op: 'update', kind: 'lxc', payload: { vmid: 201, cores: wanted } };
+      const cores = async (desired: number) => {
+        const diff: IntentDiff = { op: 'update', kind: 'lxc', payload: { vmid: 201, cores: desired } };
         return (await plan(asNetBoxMeans(diff)))[0]?.changes.map(({ after }) => after);
       };
       assert.deepEqual([await cores(16), await cores(2)], [[], ['2']]);

@@ -98,14 +98,14 @@ describe("a cluster's timeline", () => {
 
   it('records changes of requested and LRM states, but not their initial values', async () => {
     const snapshot = (
-      wanted: string,
+      requested: string,
       lrm: Parameters<typeof buildLrm>[0],
       more: number[] = [],
     ): FleetRecords =>
       fleetWith({
         nodes: [buildNode('pve1', { lrm: buildLrm(lrm) })],
         resources: [101, 102, ...more].map((vmid) =>
-          buildResource(vmid, { requestState: wanted, node: 'pve1' }),
+          buildResource(vmid, { requestState: requested, node: 'pve1' }),
         ),
       });
     await fleet.see(snapshot('started', { state: 'active' }));

@@ -4,7 +4,7 @@ import { readFleetSource } from '../../../../src/aggregator/netbox/readFleetSour
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
-import { wantedObjects } from '../../../../src/netbox/wantedObjects.ts';
+import { buildDesiredObjects } from '../../../../src/netbox/wantedObjects.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
 describe('guests whose configuration cannot be read', () => {
@@ -28,7 +28,7 @@ describe('guests whose configuration cannot be read', () => {
       '/nodes/pve1/qemu/101/config?current=1',
     ]);
     const { overwrite } = netboxConfigSchema.parse({ url: 'http://127.0.0.1', token: 'x' });
-    const { problems } = wantedObjects(source, {
+    const { problems } = buildDesiredObjects(source, {
       overwrite,
       sites: new Map(),
       hasVmTypes: true,

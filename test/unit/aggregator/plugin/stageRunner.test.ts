@@ -135,7 +135,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     const whole: StageChoice = {
       name: 'one',
       object: null,
-      isWanted: ({ subject }) => subject === 'vm:east/101',
+      isSelected: ({ subject }) => subject === 'vm:east/101',
     };
     await run('east', ['virtual-machines'], whole);
     await run('east', stages.slice(3));

@@ -16,7 +16,7 @@ import { guestState, haManagedState, lockState } from '../../../../src/domain/st
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
   crmState,
-  differsFromWanted,
+  differsFromRequested,
   haResourceState,
 } from '../../../../src/domain/states/haResourceStates.ts';
 import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
@@ -606,7 +606,7 @@ describe('HA resource state', () => {
 
   it('is compared with the requested state only if both were reported', () => {
     const differs = (requestState: string | null, state: string | null) =>
-      differsFromWanted(buildResource(101, { requestState, state }));
+      differsFromRequested(buildResource(101, { requestState, state }));
     assert.equal(differs('enabled', 'started'), false);
     assert.equal(differs('started', 'error'), true);
     assert.equal(differs('disabled', 'disabled'), false);

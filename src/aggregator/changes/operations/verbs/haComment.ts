@@ -6,10 +6,10 @@ import type { SentOperation } from '../verb.ts';
  */
 export function hasComment(
   stored: string | null | undefined,
-  wanted: string,
+  desired: string,
   sent: SentOperation | null,
 ): boolean {
-  const [actual, requested] = [(stored ?? '').trim(), wanted.trim()];
+  const [actual, requested] = [(stored ?? '').trim(), desired.trim()];
   if (sent === null) return actual === requested;
   return sent.isConfirmed || asciiOf(actual) === asciiOf(requested);
 }

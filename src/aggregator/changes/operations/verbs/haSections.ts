@@ -35,16 +35,16 @@ function sameNodes(text: string | null, nodes: Nodes): boolean {
 
 /** Converts flags and texts to Proxmox parameters. Those that were set and no longer are go into `delete`. */
 function switchParams(
-  wanted: Readonly<Record<string, boolean | string | undefined>>,
+  desired: Readonly<Record<string, boolean | string | undefined>>,
   entry: Readonly<Record<string, unknown>> | null,
 ): PveParams {
   const isSet = (value: unknown): boolean => value !== undefined && value !== false && value !== '';
-  const dropped = Object.keys(wanted).filter(
-    (key) => !isSet(wanted[key]) && isSet(entry?.[key]) && entry?.[key] !== null,
+  const dropped = Object.keys(desired).filter(
+    (key) => !isSet(desired[key]) && isSet(entry?.[key]) && entry?.[key] !== null,
   );
   return {
     ...Object.fromEntries(
-      Object.entries(wanted).flatMap(([key, value]) =>
+      Object.entries(desired).flatMap(([key, value]) =>
         isSet(value) ? [[key, value === true ? 1 : String(value)]] : [],
       ),
     ),
