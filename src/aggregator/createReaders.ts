@@ -13,7 +13,7 @@ import {
   type PveParams,
   sendDestroy,
 } from '../pve/pveClient.ts';
-import type { ConsoleWish, PveConsole } from '../pve/pveConsole.ts';
+import type { ConsoleOptions, PveConsole } from '../pve/pveConsole.ts';
 import { PveClusterReader } from './collect/clusterReader.ts';
 import { collectMessages } from './collect/collectMessages.ts';
 import { EndpointSet } from './collect/endpointSet.ts';
@@ -94,8 +94,8 @@ class LateEndpoint implements PveEndpoint {
     return this.#use((client) => client[sendDestroy](path));
   }
 
-  openConsole(wish: ConsoleWish): Promise<PveConsole> {
-    return this.#use((client) => client.openConsole(wish));
+  openConsole(request: ConsoleOptions): Promise<PveConsole> {
+    return this.#use((client) => client.openConsole(request));
   }
 
   #use<T>(call: (client: PveEndpoint) => Promise<T>): Promise<T> {

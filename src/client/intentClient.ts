@@ -10,7 +10,7 @@ import type {
   DeletionComparison,
   DeletionRequest,
   DeletionTarget,
-  DeletionWish,
+  DeletionRequestInput,
 } from '../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../contract/intent/diff.ts';
 import { identityRoutes, type Me } from '../contract/intent/identity.ts';
@@ -116,7 +116,7 @@ export interface IntentClient {
   }): Promise<Page<DeletionRequest>>;
   deletionRequest(id: number): Promise<DeletionRequest>;
   /** Creates an approval request. Nothing happens until a second person approves it. */
-  requestApproval(wish: DeletionWish): Promise<DeletionRequest>;
+  requestApproval(request: DeletionRequestInput): Promise<DeletionRequest>;
   compareDeletion(id: number): Promise<DeletionComparison>;
   approveDeletion(id: number, target: DeletionTarget): Promise<DeletionRequest>;
   rejectDeletion(id: number, reason: string): Promise<DeletionRequest>;

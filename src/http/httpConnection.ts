@@ -63,7 +63,7 @@ export interface RawStreamHandlers {
   readonly onEnd: (failure: HttpFailure | null) => void;
 }
 
-export interface RawSocketWish {
+export interface RawSocketRequest {
   readonly path: string;
   readonly protocol: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -199,7 +199,7 @@ export class HttpConnection implements Disposable {
 
   /** Opens a binary WebSocket on its own connection. Rejects with an {@link HttpFailure}. */
   openSocket(
-    { path, protocol, headers, deadlineMs }: RawSocketWish,
+    { path, protocol, headers, deadlineMs }: RawSocketRequest,
     { onBytes, onEnd }: RawSocketHandlers,
   ): Promise<Disposable & { send(bytes: Uint8Array): void }> {
     const socket = new WebSocket(`${this.#options.origin.replace(/^http/, 'ws')}${path}`, {

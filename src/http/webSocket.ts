@@ -4,7 +4,7 @@ import { HttpFailure } from './httpFailure.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
 
-export interface WebSocketWish {
+export interface WebSocketRequest {
   /** The server's scheme, host and port. */
   readonly origin: string;
   readonly trust: TlsTrust;
@@ -23,15 +23,15 @@ export interface WebSocketWish {
  * the HTTP status if the server refused. Do not use it in the extension host, where VS Code patches the underlying
  * module.
  */
-export function openWebSocket(wish: WebSocketWish): Promise<WebSocket> {
-  const url = new URL(wish.origin);
+export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
+  const url = new URL(options.origin);
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const endpoint = `${url.hostname}:${port}`;
-  const connect = createConnector(wish.trust, wish.deadlineMs);
-  const socket = new WebSocket(`${wish.origin.replace(/^http/, 'ws')}${wish.path}`, wish.protocol, {
-    headers: { ...wish.headers },
-    handshakeTimeout: wish.deadlineMs,
-    maxPayload: wish.maxMessageBytes,
+  const connect = createConnector(options.trust, options.deadlineMs);
+  const socket = new WebSocket(`${options.origin.replace(/^http/, 'ws')}${options.path}`, options.protocol, {
+    headers: { ...options.headers },
+    handshakeTimeout: options.deadlineMs,
+    maxPayload: options.maxMessageBytes,
     perMessageDeflate: false,
     createConnection: ((_options: unknown, opened: (error: Error | null, stream?: Duplex) => void) => {
       connect({ hostname: url.hostname, protocol: url.protocol, port }, (error, stream) =>
@@ -48,6 +48,6 @@ export function openWebSocket(wish: WebSocketWish): Promise<WebSocket> {
       const reason = statusMessage === '' ? `HTTP ${statusCode}` : statusMessage;
       reject(new HttpFailure(code, endpoint, reason, { httpStatus: statusCode }));
     });
-    socket.on('error', (error) => reject(toHttpFailure(error, endpoint, wish.trust)));
+    socket.on('error', (error) => reject(toHttpFailure(error, endpoint, options.trust)));
   });
 }

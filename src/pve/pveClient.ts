@@ -8,7 +8,7 @@ import { HttpConnection, type RawReply, type RawRequest } from '../http/httpConn
 import { HttpFailure, type HttpFailureCode } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import type { TlsTrust } from '../http/tlsConnect.ts';
-import { type ConsoleWish, joinConsole, type PveConsole, type PveConsoles, readOffer } from './pveConsole.ts';
+import { type ConsoleOptions, joinConsole, type PveConsole, type PveConsoles, readOffer } from './pveConsole.ts';
 import { pveMessages } from './pveMessages.ts';
 
 /** An API token, which is sent with every call, or a user's password, which is exchanged for a ticket. */
@@ -130,8 +130,8 @@ export class PveClient implements PveEndpoint {
     return this.#call('DELETE', path);
   }
 
-  async openConsole(wish: ConsoleWish): Promise<PveConsole> {
-    const { path, proxy, serial } = wish;
+  async openConsole(request: ConsoleOptions): Promise<PveConsole> {
+    const { path, proxy, serial } = request;
     const params = {
       ...(proxy === 'vncproxy' ? { websocket: 1 } : {}),
       ...(serial === undefined ? {} : { serial }),
@@ -139,7 +139,7 @@ export class PveClient implements PveEndpoint {
     const offer = readOffer(await this.write('POST', `${path}/${proxy}`, params), this.endpoint);
     const { origin, trust } = this.#options;
     const headers = await this.#authHeaders('GET');
-    return joinConsole(wish, offer, { origin, trust, headers, endpoint: this.endpoint });
+    return joinConsole(request, offer, { origin, trust, headers, endpoint: this.endpoint });
   }
 
   dispose(): void {

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HttpFailure } from '../http/httpFailure.ts';
-import { openWebSocket, type WebSocketWish } from '../http/webSocket.ts';
+import { openWebSocket, type WebSocketRequest } from '../http/webSocket.ts';
 import { pveMessages } from './pveMessages.ts';
 import { pveText } from './values.ts';
 
 /** A request to open a Proxmox console. */
-export interface ConsoleWish {
+export interface ConsoleOptions {
   /** The guest or node below `/api2/json`, such as `/nodes/pve1/qemu/105`. */
   readonly path: string;
   /** `termproxy` for a terminal, `vncproxy` for the screen of a virtual machine. */
@@ -33,7 +33,7 @@ export interface PveConsole {
 /** Opens consoles on one endpoint, or on any reachable endpoint of a cluster. */
 export interface PveConsoles {
   /** Rejects with `HttpFailure`. */
-  openConsole(wish: ConsoleWish): Promise<PveConsole>;
+  openConsole(request: ConsoleOptions): Promise<PveConsole>;
 }
 
 /** A terminal closed the connection instead of accepting an API token's ticket, as older versions of Proxmox do. */
@@ -58,7 +58,7 @@ const deadlineMs = 10_000;
 const maxMessageBytes = 16 * 1_048_576;
 const greeting = 'OK';
 
-/** Parses Proxmox's response to a {@link ConsoleWish}. Throws an `HttpFailure` if it is invalid. */
+/** Parses Proxmox's response to a {@link ConsoleOptions}. Throws an `HttpFailure` if it is invalid. */
 export function readOffer(data: unknown, endpoint: string): Offer {
   const parsed = offerSchema.safeParse(data);
   if (parsed.success) return parsed.data;
@@ -70,9 +70,9 @@ export function readOffer(data: unknown, endpoint: string): Offer {
  * responded, so a failure here is attributed to the target node.
  */
 export async function joinConsole(
-  { path, proxy }: ConsoleWish,
+  { path, proxy }: ConsoleOptions,
   { port, ticket, user, password, upid }: Offer,
-  host: Pick<WebSocketWish, 'origin' | 'trust' | 'headers'> & { readonly endpoint: string },
+  host: Pick<WebSocketRequest, 'origin' | 'trust' | 'headers'> & { readonly endpoint: string },
 ): Promise<PveConsole> {
   const query = new URLSearchParams({ port, vncticket: ticket });
   let socket: WebSocket;

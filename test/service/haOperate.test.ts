@@ -78,31 +78,31 @@ describe('HA operations on simulated clusters', () => {
   });
 
   it('waits until HA and the guest reach the requested state', async () => {
-    const wish = (state: string) => operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state } });
-    assert.deepEqual(await wish('started'), [
+    const setHaState = (state: string) => operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state } });
+    assert.deepEqual(await setHaState('started'), [
       'skipped',
       'already_so',
       haStepMessages.stateAlreadySet({ state: 'started' }),
     ]);
-    assert.deepEqual(await wish('stopped'), [
+    assert.deepEqual(await setHaState('stopped'), [
       'succeeded',
       null,
       haStepMessages.stateSet({ state: 'stopped' }),
     ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'stopped');
-    assert.deepEqual(await wish('started'), [
+    assert.deepEqual(await setHaState('started'), [
       'succeeded',
       null,
       haStepMessages.stateSet({ state: 'started' }),
     ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');
-    assert.deepEqual(await wish('ignored'), [
+    assert.deepEqual(await setHaState('ignored'), [
       'succeeded',
       null,
       haStepMessages.stateSet({ state: 'ignored' }),
     ]);
     assert.equal(world('prod').guests.get(1021)?.status, 'running');
-    assert.deepEqual(await wish('started'), [
+    assert.deepEqual(await setHaState('started'), [
       'succeeded',
       null,
       haStepMessages.stateSet({ state: 'started' }),
@@ -113,10 +113,10 @@ describe('HA operations on simulated clusters', () => {
     const state = async () =>
       (await service.request('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
     assert.equal(await state(), 'started');
-    for (const wished of ['ignored', 'stopped', 'started']) {
-      const end = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: wished } });
+    for (const requestedState of ['ignored', 'stopped', 'started']) {
+      const end = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: requestedState } });
       assert.equal(end[0], 'succeeded');
-      assert.equal(await state(), wished);
+      assert.equal(await state(), requestedState);
     }
   });
 
@@ -165,22 +165,22 @@ describe('HA operations on simulated clusters', () => {
   });
 
   it('reports why HA failed to start a guest, and clears the error state', async () => {
-    const wish = (state: string) => ({ verb: 'set_ha_state', vmid: 104, options: { state } });
-    assert.equal((await operate('lab', wish('stopped')))[0], 'succeeded');
+    const setHaState = (state: string) => ({ verb: 'set_ha_state', vmid: 104, options: { state } });
+    assert.equal((await operate('lab', setHaState('stopped')))[0], 'succeeded');
     await service.admin('/tasks/fault', {
       kind: 'fail',
       type: 'qmstart',
       vmid: 104,
       error: 'no such dongle',
     });
-    const [gaveUp] = await runOf('lab', [wish('started')]);
+    const [gaveUp] = await runOf('lab', [setHaState('started')]);
     assert.equal(gaveUp?.status, 'failed');
     assert.match(gaveUp?.message ?? '', /no such dongle/);
     assert.match(gaveUp?.proxmox_upid ?? '', /:qmstart:104:/);
-    const [status, reason] = await operate('lab', wish('started'));
+    const [status, reason] = await operate('lab', setHaState('started'));
     assert.deepEqual([status, reason], ['failed', 'ha_error']);
     await service.admin('/tasks/faults/clear', {});
-    const wayOut = await runOf('lab', [wish('disabled'), wish('started')]);
+    const wayOut = await runOf('lab', [setHaState('disabled'), setHaState('started')]);
     assert.deepEqual(
       wayOut.map(({ message }) => message),
       [haStepMessages.stateSet({ state: 'disabled' }), haStepMessages.stateSet({ state: 'started' })],

@@ -372,8 +372,8 @@ describe('plans, applies and approvals over real sockets', () => {
       verdict.message ?? '',
       messagePattern(changeServiceMessages.templateHasClones, { clones: 161 }),
     );
-    const wish = { ...template, cluster: 'lab' };
-    const refused = await service.request('mira', 'POST', '/intent/deletion-requests', wish);
+    const request = { ...template, cluster: 'lab' };
+    const refused = await service.request('mira', 'POST', '/intent/deletion-requests', request);
     assert.deepEqual([refused.status, refused.body.reason], [409, 'template_in_use']);
     const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
     const privileges = ['Sys.Audit', 'VM.Audit', 'VM.Allocate', 'VM.Config.Options', 'Datastore.Audit'];
@@ -381,7 +381,7 @@ describe('plans, applies and approvals over real sockets', () => {
       ...{ action: 'set', id, secret },
       permissions: [{ path: '/', privileges }],
     });
-    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', wish);
+    const filed = await service.request('mira', 'POST', '/intent/deletion-requests', request);
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
     for (const step of ['approve', 'execute']) {
       const taken = await service.request('tom', 'POST', `${route}/${step}`, template);

@@ -79,12 +79,12 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
 
   interface Walk {
     readonly target: object;
-    readonly wish: object;
+    readonly request: object;
     readonly isDone: () => boolean;
   }
 
   /** Requests, approves and executes until the request succeeds, and returns how often it had to be created. */
-  const walk = async ({ target, wish, isDone }: Walk, killAfterMs: number, isAfterApproval: boolean) => {
+  const walk = async ({ target, request, isDone }: Walk, killAfterMs: number, isAfterApproval: boolean) => {
     let hasApproval = false;
     let repeatedRequests = 0;
     let killedIn = 'nothing';
@@ -103,7 +103,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     for (let id: number | null = null; ; await pause(20)) {
       if (id === null) {
         if (hasApproval) repeatedRequests += 1;
-        const filed = await send('mira', 'POST', '/intent/deletion-requests', wish);
+        const filed = await send('mira', 'POST', '/intent/deletion-requests', request);
         if (filed === null) continue;
         const { deletion_request_id: known, id: made } = JSON.parse(filed.text);
         id = made ?? known ?? null;
@@ -163,7 +163,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       assert.ok(guests().has(guest.vmid), made?.text);
       return {
         target: guest,
-        wish: { ...guest, cluster: 'lab' },
+        request: { ...guest, cluster: 'lab' },
         isDone: () => !guests().has(guest.vmid),
       };
     }));
@@ -180,7 +180,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       guests().get(103)?.config.set('cores', '16');
       return {
         target,
-        wish: { ...target, cluster: 'lab' },
+        request: { ...target, cluster: 'lab' },
         isDone: () => guests().get(103)?.config.get('cores') === '4',
       };
     }));

@@ -171,9 +171,9 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     if (guest === undefined) return 'before';
     return guest.lock === null ? 'wanted' : 'between';
   };
-  const wishes = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
-  /** Returns how much of {@link wishes} a guest has. */
-  const hasWishes = (vmid: number): Truth => {
+  const desiredSettings = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
+  /** Returns how much of {@link desiredSettings} a guest has. */
+  const settingsState = (vmid: number): Truth => {
     const { config, pending } = known(vmid);
     const has = (values: ReadonlyMap<string, string | null>) => [
       values.get('description')?.trim() === 'changed',
@@ -193,11 +193,11 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         kind: type,
         payload: {
           vmid,
-          ...wishes,
+          ...desiredSettings,
           ...(type === 'lxc' ? { nics: [{ name: 'eth0', bridge: 'vmbr0', tag: 42 }] } : {}),
         },
       }),
-      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), truth: hasWishes },
+      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), truth: settingsState },
     );
   const larger = (type: 'qemu' | 'lxc', key: string): Sent =>
     document((vmid) => ({ op: 'update', kind: type, payload: { vmid, disk_gb: 2 } }), {
@@ -207,19 +207,19 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
   /** Returns a case for an action that is requested and approved first. */
   const guarded = (
     type: 'qemu' | 'lxc',
-    wish: object,
+    request: object,
     spec: Partial<GuestSpec>,
     truth: Sent['truth'],
     addTo: (vmid: number) => void = () => undefined,
   ): Sent => {
     const requests = new Map<number, string>();
-    const target = (vmid: number) => ({ vmid, node: from, kind: type, ...wish });
+    const target = (vmid: number) => ({ vmid, node: from, kind: type, ...request });
     return {
       by: 'task',
       async prepare(vmid) {
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
-        if ('action' in wish) known(vmid).config.set('cores', '7');
+        if ('action' in request) known(vmid).config.set('cores', '7');
         const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
           ...target(vmid),
           cluster: 'lab',
@@ -326,13 +326,13 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         (vmid) => ({
           op: 'create',
           kind: 'qemu',
-          payload: { vmid, node: from, name: `c-${vmid}`, template_vmid: vmid + 10_000, ...wishes },
+          payload: { vmid, node: from, name: `c-${vmid}`, template_vmid: vmid + 10_000, ...desiredSettings },
         }),
         {
           prepare: (vmid) => put({ vmid: vmid + 10_000, template: true }),
           truth(vmid) {
             if (isMade(vmid) !== 'wanted') return isMade(vmid);
-            const settings = hasWishes(vmid);
+            const settings = settingsState(vmid);
             return settings === 'before' ? 'between' : settings;
           },
         },

@@ -149,8 +149,8 @@ describe('simulated guests come and go', () => {
   it('a clone of a snapshot is as the guest was then, and has none itself', async () => {
     const path = '/nodes/pve1/qemu/103';
     await pve.accepted('PUT', `${path}/config`, { tags: 'later' });
-    const wish = { newid: 351, full: 1, snapname: 'before-upgrade' };
-    assert.equal(await pve.ends('POST', `${path}/clone`, wish), 'OK');
+    const request = { newid: 351, full: 1, snapname: 'before-upgrade' };
+    assert.equal(await pve.ends('POST', `${path}/clone`, request), 'OK');
     const copy = await pve.row('/nodes/pve1/qemu/351/config');
     const then = await pve.row(`${path}/config?snapshot=before-upgrade`);
     assert.notEqual(then.tags, 'later');

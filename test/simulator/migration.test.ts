@@ -10,13 +10,13 @@ describe('simulated migrations', () => {
   afterEach(() => pve.close());
 
   it('a running machine moves, keeps running, and is locked meanwhile', async () => {
-    const wish = { target: 'pve1', online: 1, 'with-local-disks': 1 };
-    const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', wish));
+    const request = { target: 'pve1', online: 1, 'with-local-disks': 1 };
+    const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', request));
     assert.match(upid, /:qmigrate:110:/);
     await pve.seconds(5);
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', 'migrate']);
-    assert.deepEqual(await pve.rejection('POST', '/nodes/pve2/qemu/110/migrate', wish), [
+    assert.deepEqual(await pve.rejection('POST', '/nodes/pve2/qemu/110/migrate', request), [
       500,
       'VM is locked (migrate)',
     ]);
@@ -63,8 +63,8 @@ describe('simulated migrations', () => {
 
   it('a live migration to a node without the bridge leaves the VM running on the source', async () => {
     pve.simulator.world.cluster('lab').world.bridgeNodes.set('vmbr0', ['pve2']);
-    const wish = { target: 'pve1', online: 1, 'with-local-disks': 1 };
-    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/migrate', wish), 'migration problems');
+    const request = { target: 'pve1', online: 1, 'with-local-disks': 1 };
+    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/migrate', request), 'migration problems');
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', undefined]);
   });
@@ -126,8 +126,8 @@ describe('simulated migrations', () => {
 
   it('a full target takes no local disks, though memory is never looked at', async () => {
     await pve.admin('/storages/local-zfs/room', { node: 'pve3', freeBytes: 1024 ** 3 });
-    const wish = { target: 'pve3', online: 1, 'with-local-disks': 1 };
-    const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', wish));
+    const request = { target: 'pve3', online: 1, 'with-local-disks': 1 };
+    const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', request));
     assert.equal(await pve.endOf(upid), 'migration aborted');
     assert.match(
       (await pve.taskLog(upid)).join('\n'),

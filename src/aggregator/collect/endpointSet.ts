@@ -11,7 +11,7 @@ import {
   type PveParams,
   sendDestroy,
 } from '../../pve/pveClient.ts';
-import type { ConsoleWish, PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
+import type { ConsoleOptions, PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
 import { redactAnswer } from '../../pve/redactAnswer.ts';
 import {
   type AddressSlot,
@@ -128,8 +128,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   /** Opens a console at the preferred endpoint. Only the host that issued a console ticket accepts it. */
-  openConsole(wish: ConsoleWish): Promise<PveConsole> {
-    return this.#change(wish.path, (endpoint) => endpoint.openConsole(wish));
+  openConsole(request: ConsoleOptions): Promise<PveConsole> {
+    return this.#change(request.path, (endpoint) => endpoint.openConsole(request));
   }
 
   /**

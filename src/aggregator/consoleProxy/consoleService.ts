@@ -199,7 +199,7 @@ export class ConsoleService {
           'endpoint_not_found',
           consoleProxyMessages.clusterRemoved({ cluster: cluster.key }),
         );
-      console = await consoles.openConsole(target.wish).catch((error: unknown) => {
+      console = await consoles.openConsole(target.consoleRequest).catch((error: unknown) => {
         throw error instanceof HttpFailure ? consoleRejection(cluster.key, target, error) : error;
       });
     } catch (error) {

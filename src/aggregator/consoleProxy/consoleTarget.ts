@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { ConsoleDisplay, consoleRequestSchema } from '../../contract/consoles.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveGuestRow, pveNodeRow } from '../../pve/clusterResources.ts';
-import type { ConsoleWish } from '../../pve/pveConsole.ts';
+import type { ConsoleOptions } from '../../pve/pveConsole.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../changes/intentRefusal.ts';
@@ -11,7 +11,7 @@ import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
 /** The guest or node that a console is opened for, resolved against the live cluster. */
 export interface ConsoleTarget {
-  readonly wish: ConsoleWish;
+  readonly consoleRequest: ConsoleOptions;
   readonly display: ConsoleDisplay;
   readonly node: string;
   /** The target's name in the journal, such as `qemu/105` or `node/pve1`. */
@@ -43,7 +43,7 @@ async function findNode({ key, api }: IntentCluster, node: string): Promise<Cons
   if (found.status === 'offline')
     throw new ChangeRejectedError(409, 'node_offline', consoleProxyMessages.nodeOffline({ cluster: key, node }));
   return {
-    wish: { path: `/nodes/${encodeURIComponent(node)}`, proxy: 'termproxy' },
+    consoleRequest: { path: `/nodes/${encodeURIComponent(node)}`, proxy: 'termproxy' },
     display: 'terminal',
     node,
     target: `node/${node}`,
@@ -72,7 +72,7 @@ async function findGuest(
       ? { display: 'terminal' as const, serial: undefined, hasTerminal: true }
       : await ofNode(node, who, displayOf({ key, api }, guest, node, display));
   return {
-    wish: {
+    consoleRequest: {
       path: guestPath(node, guest.type, vmid),
       proxy: shown.display === 'terminal' ? 'termproxy' : 'vncproxy',
       ...(shown.serial === undefined ? {} : { serial: shown.serial }),

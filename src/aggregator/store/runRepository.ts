@@ -175,9 +175,9 @@ export function runRepository(db: Kysely<StoreSchema>) {
     /** Sets the flags that cancel, pause or resume a run. */
     async note(
       uuid: string,
-      wish: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused' | 'pause_reason' | 'active_at_ms'>>,
+      flags: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused' | 'pause_reason' | 'active_at_ms'>>,
     ): Promise<void> {
-      await db.updateTable('intent_runs').set(wish).where('run_uuid', '=', uuid).execute();
+      await db.updateTable('intent_runs').set(flags).where('run_uuid', '=', uuid).execute();
     },
 
     /** Pauses a run that can be continued, unless a process has worked on it since the given time. */

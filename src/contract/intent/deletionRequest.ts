@@ -166,7 +166,7 @@ export const deletionCreateSchema = z
     error: intentValidationMessages.snapshotOnlyForRollback(),
   });
 
-export type DeletionWish = z.input<typeof deletionCreateSchema>;
+export type DeletionRequestInput = z.input<typeof deletionCreateSchema>;
 
 /** Body of approve and execute. It repeats the target of the request, and a mismatch returns 409. */
 export const deletionTargetSchema = z.strictObject({

@@ -12,8 +12,8 @@ const nothing = z.strictObject({});
 export const nodeName = textSchema(targetNode);
 
 /** States that can be requested for an HA resource. */
-export const haWishes = ['started', 'stopped', 'disabled', 'ignored'] as const;
-export type HaWish = (typeof haWishes)[number];
+export const haRequestedStates = ['started', 'stopped', 'disabled', 'ignored'] as const;
+export type HaRequestedState = (typeof haRequestedStates)[number];
 
 export const haComment = z.string().max(500).pipe(plainLine);
 
@@ -42,11 +42,11 @@ const settings = {
 /** Operations on the HA resource of a guest, each with its option schema. */
 export const haResourceOperations = {
   /** Adds a guest to HA. Without `state`, the guest keeps its current power state. */
-  add_to_ha: z.strictObject({ ...settings, state: z.enum(haWishes).optional() }),
+  add_to_ha: z.strictObject({ ...settings, state: z.enum(haRequestedStates).optional() }),
   /** Removes a guest from HA and from its rules. The guest keeps running. */
   remove_from_ha: nothing,
   /** Sets the requested state. */
-  set_ha_state: z.strictObject({ state: z.enum(haWishes) }),
+  set_ha_state: z.strictObject({ state: z.enum(haRequestedStates) }),
   change_ha_resource: z
     .strictObject(settings)
     .refine((options) => Object.keys(options).length > 0, optionValidationMessages.noSettings()),

@@ -46,7 +46,7 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
   );
   const silent = resources.filter((resource) => !isIgnored(resource) && recordOf(resource) === null).length;
   add(silent > 0, missingDataMessages.resourceStateMissing({ count: silent }));
-  const unclear = resources.filter((resource) => !isWishReported(resource)).length;
+  const unclear = resources.filter((resource) => !hasValidRequestState(resource)).length;
   add(unclear > 0, missingDataMessages.requestStateMissing({ count: unclear }));
   add(
     resources.length > 0 && cluster.fencing.state === 'unknown',
@@ -121,11 +121,11 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
 }
 
 /** The valid requested states of a resource (`ha-manager`, option `state`). */
-const wishes: ReadonlySet<string> = new Set(['started', 'enabled', 'stopped', 'disabled', 'ignored']);
+const requestStates: ReadonlySet<string> = new Set(['started', 'enabled', 'stopped', 'disabled', 'ignored']);
 
 /** Returns whether a resource has a valid requested state. */
-export function isWishReported({ requestState }: Pick<HaResource, 'requestState'>): boolean {
-  return requestState !== null && wishes.has(requestState);
+export function hasValidRequestState({ requestState }: Pick<HaResource, 'requestState'>): boolean {
+  return requestState !== null && requestStates.has(requestState);
 }
 
 /** Returns whether rules or groups have never been loaded, in which case no placement can be predicted. */

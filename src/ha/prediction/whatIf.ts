@@ -8,7 +8,7 @@ import { sidOf } from './guestIds.ts';
 import { leftAlone } from './leftAlone.ts';
 import { targetsAfter } from './loadAfter.ts';
 import { isToRun } from './maintenanceState.ts';
-import { isPlacementUnread, isWishReported, missingInputs } from './missingInputs.ts';
+import { isPlacementUnread, hasValidRequestState, missingInputs } from './missingInputs.ts';
 import { placeAll } from './placedAnew.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
@@ -131,7 +131,7 @@ function foresee(read: Read, nodeNames: readonly string[]): WhatIf {
 
 function whyUnclear(snapshot: ClusterSnapshot, { unclear }: ReportedServices): (sid: string) => string | null {
   const isUnread = isPlacementUnread(snapshot);
-  const unreported = new Set(snapshot.resources.filter((one) => !isWishReported(one)).map(({ sid }) => sid));
+  const unreported = new Set(snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid));
   return (sid) => {
     if (isUnread) return predictionMessages.rulesNotLoaded();
     if (unclear.has(sid)) return predictionMessages.ruleNotUnderstood();

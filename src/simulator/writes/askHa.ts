@@ -5,7 +5,7 @@ import { type WriteContext, word } from './writeContext.ts';
 
 /** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
 export function requestHaStart(context: WriteContext, guest: GuestWorld): string {
-  return wish(context, guest, 'hastart', (task, nowMs) => {
+  return request(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA start for ${word(guest.type)} ${guest.vmid}`);
     needNoError(context, task, guest, `set ${sid} --state started`);
@@ -18,7 +18,7 @@ export function requestHaStart(context: WriteContext, guest: GuestWorld): string
  * nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
  */
 export function requestHaStop(context: WriteContext, guest: GuestWorld, timeoutS: number): string {
-  return wish(context, guest, 'hastop', (task) => {
+  return request(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${word(guest.type)} ${guest.vmid}`);
     needNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
@@ -28,7 +28,7 @@ export function requestHaStop(context: WriteContext, guest: GuestWorld, timeoutS
 
 /** Moves a guest through HA. The manager silently drops a request that it cannot fulfill. */
 export function requestHaMove(context: WriteContext, guest: GuestWorld, target: string): string {
-  return wish(context, guest, 'hamigrate', (task) => {
+  return request(context, guest, 'hamigrate', (task) => {
     const sid = sidOf(guest);
     const command = `migrate ${sid} ${target}`;
     task.log.push(`Requesting HA migration for ${word(guest.type)} ${guest.vmid} to node ${target}`);
@@ -56,7 +56,7 @@ function needNoError({ view }: WriteContext, task: Task, guest: GuestWorld, comm
   throw new Error(`command 'ha-manager ${command}' failed: exit code 255`);
 }
 
-function wish(
+function request(
   { view, live, user }: WriteContext,
   guest: GuestWorld,
   type: string,

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../contract/operate/haVerbNames.ts';
-import { type HaWish, haWishes } from '../../contract/operate/haVerbs.ts';
+import { type HaRequestedState, haRequestedStates } from '../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
@@ -11,7 +11,7 @@ import { outlookOf } from './haOutlook.ts';
 /** Describes the downtime and side effects of HA operations for their confirmation prompts. */
 
 /** Descriptions of the requested states for the quick pick. */
-export const wishWords: Readonly<Record<HaWish, string>> = {
+export const wishWords: Readonly<Record<HaRequestedState, string>> = {
   started: haImpactMessages.stateStarted(),
   stopped: haImpactMessages.stateStopped(),
   disabled: haImpactMessages.stateDisabled(),
@@ -19,8 +19,8 @@ export const wishWords: Readonly<Record<HaWish, string>> = {
 };
 
 /** Describes the downtime caused by a new requested state; `null` if no guest will stop. */
-export function wishStops(wish: HaWish, guests: readonly Pick<Guest, 'status'>[]): string | null {
-  if (wish !== 'stopped' && wish !== 'disabled') return null;
+export function stateChangeDowntime(requestState: HaRequestedState, guests: readonly Pick<Guest, 'status'>[]): string | null {
+  if (requestState !== 'stopped' && requestState !== 'disabled') return null;
   const running = guests.filter(({ status }) => status !== 'stopped').length;
   if (running === 0) return null;
   return guests.length === 1
@@ -112,8 +112,8 @@ export function haMeaning(
   nowMs: number,
 ): { readonly stops?: string | null; readonly reported?: readonly string[] } {
   const { verb, guests, options } = request;
-  const wish = haWishes.find((one) => one === options.state);
-  if (verb === 'set_ha_state' && wish !== undefined) return { stops: wishStops(wish, guests) };
+  const requestState = haRequestedStates.find((one) => one === options.state);
+  if (verb === 'set_ha_state' && requestState !== undefined) return { stops: stateChangeDowntime(requestState, guests) };
   if (verb === 'relocate_with_ha' || verb === 'migrate_with_ha') return { stops: moveStops(verb, guests) };
   if (options.group !== undefined || options.failback !== undefined) {
     const resources = guests.map((guest) => withSettings(model, clusterId, guest, options));

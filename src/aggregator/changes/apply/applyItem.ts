@@ -72,7 +72,7 @@ export async function applyItem(
   await options.stillOwn();
   if (diff.op === 'delete') {
     try {
-      const wish = {
+      const deletion = {
         vmid: diff.payload.vmid,
         node: diff.payload.node,
         kind: diff.kind,
@@ -80,7 +80,7 @@ export async function applyItem(
         runUuid: options.runUuid,
       };
       const request = await options.patiently(() =>
-        options.deletions.request(options.cluster, options.actor, wish),
+        options.deletions.request(options.cluster, options.actor, deletion),
       );
       item = { ...item, deletion_request_id: request.id };
       return end('delete-pending-approval', 'delete_routed_to_deletion_request', filedText(request.id));

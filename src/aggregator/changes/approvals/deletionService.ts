@@ -17,7 +17,7 @@ import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { ActionWish, ApprovalBlocker } from './actions/guardedAction.ts';
+import type { ActionRequest, ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { mayApprove, mayReject } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -40,7 +40,7 @@ export interface DeletionServiceOptions {
   readonly logger: Logger;
 }
 
-export interface DeletionWish extends ActionWish {
+export interface NewApprovalRequest extends ActionRequest {
   readonly reason: string | null;
   readonly runUuid: string | null;
   /** Default: `destroy`. */
@@ -72,33 +72,33 @@ export class DeletionService {
   }
 
   /** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
-  async request(cluster: IntentCluster, actor: IntentActor, wish: DeletionWish): Promise<DeletionRecord> {
+  async request(cluster: IntentCluster, actor: IntentActor, request: NewApprovalRequest): Promise<DeletionRecord> {
     const { store, clock, journal, logger } = this.#options;
     const settings = await this.#options.settings();
     requireWrites(settings, cluster);
-    const action = guardedActions[wish.action ?? 'destroy'];
-    requirePermission(actor, action.permission(wish.kind));
+    const action = guardedActions[request.action ?? 'destroy'];
+    requirePermission(actor, action.permission(request.kind));
     const shared = sharedKeyRejection(actor, settings);
     if (shared !== null) throw shared;
-    const live = await this.guests.read(cluster, wish);
+    const live = await this.guests.read(cluster, request);
     if (live === null)
       throw new ChangeRejectedError(
         409,
         'guest_missing',
-        `${approvalRequestMessages.guestMissing({ vmid: wish.vmid, cluster: cluster.key })} ${approvalRequestMessages.notCreated()}`,
+        `${approvalRequestMessages.guestMissing({ vmid: request.vmid, cluster: cluster.key })} ${approvalRequestMessages.notCreated()}`,
       );
-    if (live.snapshot.kind !== wish.kind || live.node !== wish.node)
+    if (live.snapshot.kind !== request.kind || live.node !== request.node)
       throw new ChangeRejectedError(
         409,
         'target_mismatch',
         [
           approvalRequestMessages.guestMismatch({
-            vmid: wish.vmid,
+            vmid: request.vmid,
             cluster: cluster.key,
             actualKind: live.snapshot.kind,
             actualNode: live.node,
-            kind: wish.kind,
-            node: wish.node,
+            kind: request.kind,
+            node: request.node,
           }),
           approvalRequestMessages.notCreated(),
         ].join(' '),
@@ -106,8 +106,8 @@ export class DeletionService {
     let target: RequestTarget | null;
     let blocker: ApprovalBlocker | null;
     try {
-      target = await action.findTarget(cluster, wish);
-      const { vmid, kind, node } = wish;
+      target = await action.findTarget(cluster, request);
+      const { vmid, kind, node } = request;
       blocker = await action.requestBlocker(
         { cluster: cluster.key, vmid, kind, node, target },
         live,
@@ -116,7 +116,7 @@ export class DeletionService {
       const [lack] = await lackFindings([needOf(action, vmid)], new ClusterProbe(cluster.api));
       blocker ??= lack ?? null;
     } catch (error) {
-      throw error instanceof HttpFailure ? guestUnreadable(cluster, wish.vmid, error) : error;
+      throw error instanceof HttpFailure ? guestUnreadable(cluster, request.vmid, error) : error;
     }
     if (blocker !== null)
       throw new ChangeRejectedError(
@@ -129,14 +129,14 @@ export class DeletionService {
       keyId: actor.keyId,
       action: 'deletion_request_create',
       cluster: cluster.key,
-      target: `${wish.kind}/${wish.vmid}`,
+      target: `${request.kind}/${request.vmid}`,
       details: {
         action: action.name,
         ...(target === null ? {} : { snapshot: target.name }),
-        node: wish.node,
+        node: request.node,
         name: live.snapshot.name,
-        reason: wish.reason,
-        ...(wish.runUuid === null ? {} : { run_uuid: wish.runUuid }),
+        reason: request.reason,
+        ...(request.runUuid === null ? {} : { run_uuid: request.runUuid }),
       },
     });
     const nowMs = clock.now();
@@ -146,30 +146,30 @@ export class DeletionService {
         target,
         endpoint_id: cluster.endpointIds[0] ?? null,
         cluster: cluster.key,
-        vmid: wish.vmid,
-        node: wish.node,
-        kind: wish.kind,
+        vmid: request.vmid,
+        node: request.node,
+        kind: request.kind,
         name: live.snapshot.name,
         state: 'pending',
         created_at_ms: nowMs,
         updated_at_ms: nowMs,
         expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
         requested_by: actor.actor,
-        reason: wish.reason,
-        run_uuid: wish.runUuid,
+        reason: request.reason,
+        run_uuid: request.runUuid,
         snapshot: live.snapshot,
       },
-      takenBy(actor, entry, wish.reason),
+      takenBy(actor, entry, request.reason),
     );
     if (created === null) {
-      const open = await store.findOpen(cluster.key, wish.vmid);
+      const open = await store.findOpen(cluster.key, request.vmid);
       // An earlier attempt of the same run created the request, but lost the connection to the store.
-      if (open !== null && wish.runUuid !== null && open.run_uuid === wish.runUuid) {
+      if (open !== null && request.runUuid !== null && open.run_uuid === request.runUuid) {
         await journal.complete(entry, { result: 'skipped', outcome: { deletion_request_id: open.id } });
         return this.pendingTags.put(open, cluster, actor);
       }
       await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
-      const guest = { vmid: wish.vmid, cluster: cluster.key };
+      const guest = { vmid: request.vmid, cluster: cluster.key };
       const conflict =
         open === null
           ? approvalRequestMessages.otherRequestOpen(guest)

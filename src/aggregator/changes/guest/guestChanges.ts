@@ -5,7 +5,7 @@ import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { settingParams, desiredDisks, desiredName, desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
-import { changingOptions, liveDiskWish } from './liveDisk.ts';
+import { changingOptions, planDiskChange } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
 import { onceFindings } from './onlyOnce.ts';
 import { tagsIn, withPendingTagOf } from './tags.ts';
@@ -65,7 +65,7 @@ export function guestChanges(
     const before = live[disk.key];
     if (before === undefined) set(disk.key, disk.value);
     else {
-      const { findings: faults, growsToGib } = liveDiskWish(disk, before);
+      const { findings: faults, growsToGib } = planDiskChange(disk, before);
       findings.push(...faults);
       const changed = mergeDisk(before, changingOptions(disk.options));
       if (growsToGib === null) set(disk.key, changed);

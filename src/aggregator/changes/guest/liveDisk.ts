@@ -6,7 +6,7 @@ import { guestSettingMessages } from './guestSettingMessages.ts';
 /** Checks requested changes to an existing disk. */
 
 /** The planned change to an existing disk. */
-export interface LiveDiskWish {
+export interface DiskChangePlan {
   readonly findings: readonly PlanFinding[];
   /** The new size in GiB; `null` when the size is unchanged. */
   readonly growsToGib: number | null;
@@ -16,14 +16,14 @@ export interface LiveDiskWish {
  * Plans the change to an existing disk. It can be enlarged, even while the guest runs, but not moved, replaced or
  * shrunk.
  */
-export function liveDiskWish(disk: DesiredDevice, live: string): LiveDiskWish {
+export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePlan {
   const { head, pairs } = parsePropertyString(live);
-  const finding = (code: string, message: string): LiveDiskWish => ({
+  const finding = (code: string, message: string): DiskChangePlan => ({
     findings: [{ code, verdict: 'blocked', message, field: 'disks' }],
     growsToGib: null,
   });
-  const unchanged: LiveDiskWish = { findings: [], growsToGib: null };
-  const notReplaced = (target: string): LiveDiskWish =>
+  const unchanged: DiskChangePlan = { findings: [], growsToGib: null };
+  const notReplaced = (target: string): DiskChangePlan =>
     finding(
       'disk_move_not_offered',
       guestSettingMessages.replaceUnsupported({

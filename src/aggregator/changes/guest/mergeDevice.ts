@@ -46,9 +46,9 @@ export function withModel(card: PropertyString): PropertyString {
  */
 export function mergeNic(live: string, desired: string): string {
   const now = withModel(parsePropertyString(live));
-  const wish = withModel(parsePropertyString(desired));
-  if (!differs(now, wish)) return live;
-  const { model, macaddr, ...others } = Object.fromEntries([...now.pairs, ...wish.pairs]);
+  const desiredOptions = withModel(parsePropertyString(desired));
+  if (!differs(now, desiredOptions)) return live;
+  const { model, macaddr, ...others } = Object.fromEntries([...now.pairs, ...desiredOptions.pairs]);
   // Proxmox writes a VM's interface with `model=MAC` first.
   const first = model === undefined ? {} : macaddr === undefined ? { model } : { [model]: macaddr };
   const last = model === undefined && macaddr !== undefined ? { macaddr } : {};
@@ -60,12 +60,12 @@ export function mergeNic(live: string, desired: string): string {
 
 /** Merges desired options into a disk, and keeps its volume. */
 export function mergeDisk(live: string, desired: string): string {
-  const wish = parsePropertyString(desired);
+  const desiredOptions = parsePropertyString(desired);
   const now = parsePropertyString(live);
-  if (!differs(now, wish)) return live;
-  return formatPropertyString({ head: now.head, pairs: new Map([...now.pairs, ...wish.pairs]) });
+  if (!differs(now, desiredOptions)) return live;
+  return formatPropertyString({ head: now.head, pairs: new Map([...now.pairs, ...desiredOptions.pairs]) });
 }
 
-function differs(now: PropertyString, wish: PropertyString): boolean {
-  return [...wish.pairs].some(([key, value]) => now.pairs.get(key) !== value);
+function differs(now: PropertyString, desiredOptions: PropertyString): boolean {
+  return [...desiredOptions.pairs].some(([key, value]) => now.pairs.get(key) !== value);
 }

@@ -30,7 +30,7 @@ export interface OperatedResource extends Subject {
  * Returns the requested state of a resource, with the default and the alias `enabled` resolved; `null` when it cannot
  * be read.
  */
-export function wishOf({ state }: PveHaResource): string | null {
+export function requestedStateOf({ state }: PveHaResource): string | null {
   return state === undefined || state === 'enabled' ? 'started' : state;
 }
 

@@ -10,7 +10,7 @@ import { gib } from '../guest/devices.ts';
 import { growCalls } from '../guest/growDisks.ts';
 import { memoryOf } from '../guest/guestChanges.ts';
 import { cloneParams, settingParams, desiredDisks } from '../guest/guestParams.ts';
-import { liveDiskWish } from '../guest/liveDisk.ts';
+import { planDiskChange } from '../guest/liveDisk.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import { guestPath } from '../intentCluster.ts';
@@ -205,7 +205,7 @@ export async function prepareClone(
       findings.push(
         blocked('disk_from_template', planFindingMessages.diskFromTemplate({ disk: disk.key }), 'disks'),
       );
-    const { findings: faults, growsToGib } = liveDiskWish(disk, live);
+    const { findings: faults, growsToGib } = planDiskChange(disk, live);
     findings.push(...faults);
     if (growsToGib !== null) grown.set(disk.key, growsToGib);
   }

@@ -63,14 +63,14 @@ export function findGuest(
 
 /** Checks an update and prepares its calls. It never stops a running guest. */
 export async function prepareUpdate(
-  wish: ReadDiff,
+  requested: ReadDiff,
   probe: ClusterProbe,
   ledgers: PlanLedgers,
   warnPlainPassword: boolean,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
-  const { kind, payload } = wish;
-  const found = findGuest(wish, facts);
+  const { kind, payload } = requested;
+  const found = findGuest(requested, facts);
   if (!('guest' in found)) return blockedChange([found], found.code, null, payload.node);
   const { guest, node } = found;
   const findings = nodeFindings(facts, node, false);
@@ -89,7 +89,7 @@ export async function prepareUpdate(
       node,
     );
   }
-  const own = inGuestTerms(wish, state.next, guest.cpus);
+  const own = inGuestTerms(requested, state.next, guest.cpus);
   findings.push(...own.findings);
   const diff = withBootDisk(own.diff, state.next);
   if (diff === null)

@@ -3,7 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../../contract/operate/haVerbNames.ts';
-import { type HaResourceOperationOptions, haWishes } from '../../../contract/operate/haVerbs.ts';
+import { type HaResourceOperationOptions, haRequestedStates } from '../../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { groupWords } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
@@ -43,7 +43,7 @@ export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionP
     async set_ha_state(_active, guests) {
       const now = guests.length === 1 ? resourceOf(guests[0])?.requestState : null;
       const chosen = await chooseOne(
-        haWishes.map((state) => ({
+        haRequestedStates.map((state) => ({
           label: state,
           description:
             state === now

@@ -301,9 +301,9 @@ async function chooseNamed<Named extends HaRule | HaGroup>(
 }
 
 /** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */
-function freeName(wish: string, taken: readonly string[]): string {
+function freeName(preferred: string, taken: readonly string[]): string {
   for (let count = 1; ; count += 1) {
-    const name = count === 1 ? wish : `${wish}-${count}`;
+    const name = count === 1 ? preferred : `${preferred}-${count}`;
     if (!taken.includes(name)) return name;
   }
 }

@@ -10,7 +10,7 @@ import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 /** UPID of the task that destroys guest 105. */
 export const destroyUpid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 export const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
-export const wish = { ...target, reason: 'decommissioned', runUuid: null };
+export const request = { ...target, reason: 'decommissioned', runUuid: null };
 
 /** An actor who may request a deletion. */
 export const mira = actorNamed('mira', ['view', 'intent_delete_vm']);
@@ -70,7 +70,7 @@ export class DeletionHarness {
 
   /** Creates request 1 for guest 105 as mira, and approves it as tom. */
   async approved(): Promise<void> {
-    await this.service.deletions.request(this.cluster, mira, wish);
+    await this.service.deletions.request(this.cluster, mira, request);
     await this.service.deletions.approve(1, tom, target);
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
-import { DeletionHarness, mira, target, tom, wish } from './deletionHarness.ts';
+import { DeletionHarness, mira, target, tom, request } from './deletionHarness.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 import { Mortal, startProcess } from './mortalProcess.ts';
 
@@ -20,7 +20,7 @@ describe('an audit log entry whose process was killed', () => {
     const mortal = new Mortal(contacts, diesAfter);
     const { deletions } = startProcess('first', world, mortal);
     void (async () => {
-      await deletions.request(cluster, mira, wish);
+      await deletions.request(cluster, mira, request);
       await deletions.approve(1, tom, target);
       await deletions.reject(1, tom, 'still needed');
     })();

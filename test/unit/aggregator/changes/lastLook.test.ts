@@ -3,7 +3,7 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { DeletionHarness, mira, assertRejected, target, tom, wish } from './deletionHarness.ts';
+import { DeletionHarness, mira, assertRejected, target, tom, request } from './deletionHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';
 
 describe('the final check before a destroy', () => {
@@ -94,7 +94,7 @@ describe('the guards of an approval request', () => {
     harness = new DeletionHarness();
     harness.settings = settingsWith({ selfApprovalAllowed: true });
     const both = actorNamed('mira', ['view', 'intent_delete_vm', 'authorize_deletion_request']);
-    await harness.service.deletions.request(harness.cluster, both, wish);
+    await harness.service.deletions.request(harness.cluster, both, request);
     await harness.service.deletions.approve(1, both, target);
     harness.settings = settingsWith();
     await assertRejected(harness.service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
@@ -105,12 +105,12 @@ describe('the guards of an approval request', () => {
     harness = new DeletionHarness();
     const { deletions } = harness.service;
     await assertRejected(
-      deletions.request(harness.cluster, mira, { ...wish, node: 'pve2' }),
+      deletions.request(harness.cluster, mira, { ...request, node: 'pve2' }),
       409,
       'target_mismatch',
     );
     const lxc = actorNamed('mira', ['view', 'intent_delete_lxc']);
-    await assertRejected(deletions.request(harness.cluster, lxc, { ...wish, kind: 'lxc' }), 409, 'target_mismatch');
+    await assertRejected(deletions.request(harness.cluster, lxc, { ...request, kind: 'lxc' }), 409, 'target_mismatch');
     assert.deepEqual(await harness.store.deletions.list({ limit: 9 }), []);
   });
 });

@@ -14,7 +14,7 @@ import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, destroyUpid, mira, target, tom, wish } from './deletionHarness.ts';
+import { DeletionHarness, destroyUpid, mira, target, tom, request } from './deletionHarness.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -578,7 +578,7 @@ describe('the outcome of a destroy', () => {
     it('does not resume when its approval is no longer valid', async () => {
       harness = new DeletionHarness();
       harness.settings = settingsWith({ selfApprovalAllowed: true });
-      await harness.service.deletions.request(harness.cluster, mira, wish);
+      await harness.service.deletions.request(harness.cluster, mira, request);
       const both = actorNamed('mira', ['view', 'authorize_deletion_request']);
       await harness.service.deletions.approve(1, both, target);
       harness.settings = settingsWith();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { settle } from '../../../support/fakeClock.ts';
-import { DeletionHarness, mira, target, tom, wish } from './deletionHarness.ts';
+import { DeletionHarness, mira, target, tom, request } from './deletionHarness.ts';
 import { actorNamed, lost, settingsWith } from './fakeCluster.ts';
 
 const fiveMinutes = 5 * 60_000;
@@ -19,7 +19,7 @@ describe('the pending-deletion tag', () => {
 
   beforeEach(async () => {
     harness = new DeletionHarness();
-    await harness.service.deletions.request(harness.cluster, mira, wish);
+    await harness.service.deletions.request(harness.cluster, mira, request);
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
   });
 
@@ -76,7 +76,7 @@ describe('the pending-deletion tag', () => {
     harness.settings = settingsWith({ writesEnabled: false });
     await harness.service.deletions.reject(1, tom, 'no');
     harness.settings = settingsWith();
-    await harness.service.deletions.request(harness.cluster, mira, wish);
+    await harness.service.deletions.request(harness.cluster, mira, request);
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
@@ -88,7 +88,7 @@ describe('the pending-deletion tag', () => {
     const write = harness.cluster.onWrite;
     harness.cluster.onWrite = () =>
       Promise.reject(new HttpFailure('httpError', 'pve1', 'no quorum', { httpStatus: 500 }));
-    const again = await harness.service.deletions.request(harness.cluster, mira, wish);
+    const again = await harness.service.deletions.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags()], [0, 'prod;db']);
     harness.cluster.onWrite = write;
     const approved = await harness.service.deletions.approve(again.id, tom, target);
@@ -132,7 +132,7 @@ describe('the pending-deletion tag', () => {
       });
       throw new HttpFailure('httpError', 'pve1', 'detected modified configuration', { httpStatus: 500 });
     };
-    const again = await harness.service.deletions.request(harness.cluster, mira, wish);
+    const again = await harness.service.deletions.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags(), tries], [1, 'hot;proxbox-pending-deletion', 2]);
   });
 
@@ -141,14 +141,14 @@ describe('the pending-deletion tag', () => {
     const begin = harness.journal.begin.bind(harness.journal);
     harness.journal.begin = (action) =>
       action.action === 'deletion_request_mark' ? Promise.reject(new Error('disk full')) : begin(action);
-    const again = await harness.service.deletions.request(harness.cluster, mira, wish);
+    const again = await harness.service.deletions.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags()], [0, 'prod;db']);
   });
 
   it('is unknown when the response to setting it was lost', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
     harness.cluster.onWrite = () => Promise.reject(lost());
-    const again = await harness.service.deletions.request(harness.cluster, mira, wish);
+    const again = await harness.service.deletions.request(harness.cluster, mira, request);
     assert.equal(again.tagged, null);
   });
 });

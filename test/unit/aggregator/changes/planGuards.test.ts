@@ -157,8 +157,8 @@ describe('the plan check', () => {
 
   describe('of a name', () => {
     it('changes the hostname of a container from either name or hostname', async () => {
-      for (const wish of [{ hostname: 'dns2' }, { name: 'dns2' }]) {
-        const verdict = await evaluate('update', 'lxc', { vmid: 201, node: 'pve2', ...wish });
+      for (const request of [{ hostname: 'dns2' }, { name: 'dns2' }]) {
+        const verdict = await evaluate('update', 'lxc', { vmid: 201, node: 'pve2', ...request });
         assert.deepEqual(verdict.changes, [{ key: 'hostname', before: 'dns', after: 'dns2' }]);
         assert.deepEqual(verdict.calls[0]?.params, { hostname: 'dns2', digest: 'd201' });
       }

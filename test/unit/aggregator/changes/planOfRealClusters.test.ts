@@ -340,9 +340,9 @@ describe('a plan', () => {
           kind: 'lxc',
           payload: { vmid: 202, ...payload },
         });
-        for (const wish of [existing, small]) {
-          assert.deepEqual(await codesOf(wish({ disks })), ['guest_protected']);
-          assert.deepEqual(await codesOf(wish({ disks: larger })), []);
+        for (const request of [existing, small]) {
+          assert.deepEqual(await codesOf(request({ disks })), ['guest_protected']);
+          assert.deepEqual(await codesOf(request({ disks: larger })), []);
         }
       });
 

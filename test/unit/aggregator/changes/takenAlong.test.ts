@@ -4,14 +4,14 @@ import { preflightMessages } from '../../../../src/aggregator/changes/preflight/
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, mira, wish } from './deletionHarness.ts';
+import { DeletionHarness, mira, request } from './deletionHarness.ts';
 
 describe('the side effects of a destroy', () => {
   let harness: DeletionHarness;
 
   beforeEach(async () => {
     harness = new DeletionHarness();
-    await harness.service.deletions.request(harness.cluster, mira, wish);
+    await harness.service.deletions.request(harness.cluster, mira, request);
     harness.cluster.set('/cluster/replication', []);
     harness.cluster.set('/cluster/backup', []);
   });
@@ -51,7 +51,7 @@ describe('the side effects of a destroy', () => {
     const ruleWith = async (installed: unknown) => {
       harness = new DeletionHarness();
       harness.cluster.set('/nodes/pve1/apt/versions', installed);
-      const { snapshot } = await harness.service.deletions.request(harness.cluster, mira, wish);
+      const { snapshot } = await harness.service.deletions.request(harness.cluster, mira, request);
       const { effect, message } = snapshot.ha.find(({ id }) => id === 'keep-db') ?? {};
       return `${effect}: ${message}`;
     };

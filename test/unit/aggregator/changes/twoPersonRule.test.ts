@@ -3,7 +3,7 @@ import type { IntentActor } from '../../../../src/aggregator/changes/intentActor
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
-import { DeletionHarness, target, wish } from './deletionHarness.ts';
+import { DeletionHarness, target, request } from './deletionHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 /** Tries every way to an approval with one key, and returns whether one of them worked. */
@@ -17,7 +17,7 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
   for (const attempt of [
     () => netbox.carryOut(77, target, actor),
-    () => service.deletions.request(cluster, actor, wish),
+    () => service.deletions.request(cluster, actor, request),
     () => service.deletions.approve(1, actor, target),
     () => netbox.carryOut(1, target, actor),
   ])

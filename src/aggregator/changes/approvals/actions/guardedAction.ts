@@ -62,7 +62,7 @@ export interface GuardedAction {
   /** Whether the guest is tagged in Proxmox while the request is open. */
   readonly tagsGuest: boolean;
   /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
-  findTarget(cluster: IntentCluster, wish: ActionWish): Promise<RequestTarget | null>;
+  findTarget(cluster: IntentCluster, request: ActionRequest): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */
   requestBlocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Returns what prevents executing the action now. */
@@ -86,7 +86,7 @@ export interface GuardedAction {
 }
 
 /** The target of a new request. */
-export interface ActionWish {
+export interface ActionRequest {
   readonly vmid: number;
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';

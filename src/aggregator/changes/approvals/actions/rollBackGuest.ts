@@ -62,10 +62,10 @@ export const rollBackGuest: GuardedAction = {
   lock: 'rollback',
   tagsGuest: false,
 
-  async findTarget({ api }, wish) {
-    const found = (await readSnapshots(api, wish)).find(({ name }) => name === wish.snapshot);
+  async findTarget({ api }, request) {
+    const found = (await readSnapshots(api, request)).find(({ name }) => name === request.snapshot);
     return {
-      name: wish.snapshot ?? '',
+      name: request.snapshot ?? '',
       taken_at: found?.snaptime ?? null,
       description: found?.description ?? null,
       with_memory: found === undefined ? null : found.vmstate === true,

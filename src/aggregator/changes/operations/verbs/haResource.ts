@@ -8,7 +8,7 @@ import { disarmedOf } from '../haStatusSnapshot.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { whyMoveFailed } from '../moveResult.ts';
 import { readOperatedGuest } from '../operatedGuest.ts';
-import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';
+import { haResources, type OperatedResource, requestedStateOf } from '../operatedResource.ts';
 import type { SentOperation, Operation, StepBlocker } from '../verb.ts';
 import { hasComment } from './haComment.ts';
 import { keepingSecrets } from './keepSecrets.ts';
@@ -39,15 +39,15 @@ function hasNodeLetGo({ ha, node, isNodeDown }: OperatedResource, first: Operate
 }
 
 /** Returns whether both the HA state and the guest match the requested state. */
-async function isAsWished(resource: OperatedResource, api: ClusterApi): Promise<boolean> {
+async function isInRequestedState(resource: OperatedResource, api: ClusterApi): Promise<boolean> {
   const { entry, haState, vmid, isNodeDown } = resource;
-  const wish = entry === null ? null : wishOf(entry);
-  if (wish === null || haState === null || fulfils[wish]?.includes(haState) !== true) return false;
+  const requested = entry === null ? null : requestedStateOf(entry);
+  if (requested === null || haState === null || fulfils[requested]?.includes(haState) !== true) return false;
   // The status shows `ignored` as soon as the configuration does.
-  if (wish === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
+  if (requested === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
   if (isNodeDown) return true;
   const guest = await readOperatedGuest(api, vmid);
-  return wish === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
+  return requested === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
 
 function notManaged({ entry, vmid }: OperatedResource): StepBlocker | null {
@@ -76,7 +76,7 @@ export const addToHa: Operation<OperatedResource, HaResourceOperationOptions<'ad
   isNoted: ({ entry }) => entry !== null,
   whyGivenUp: (resource, _options, api, sent) => whyHaGaveUp(resource, resource.haState, api, sent),
   isSo: (resource, _options, api, sent) =>
-    sent === null ? resource.entry !== null : isAsWished(resource, api),
+    sent === null ? resource.entry !== null : isInRequestedState(resource, api),
   blocker: ({ isTemplate, vmid }) =>
     isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
   async call({ sid, vmid }, { state, ...settings }, { api }) {
@@ -106,13 +106,13 @@ export const setHaState: Operation<OperatedResource, HaResourceOperationOptions<
   ...resourceOperation,
   done: ({ state }) => haStepMessages.stateSet({ state }),
   already: ({ state }) => haStepMessages.stateAlreadySet({ state }),
-  isNoted: ({ entry }, { state }) => entry !== null && wishOf(entry) === state,
+  isNoted: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
   whyGivenUp: (resource, { state }, api, sent) =>
     // The error state that disabling clears persists until the manager's next round.
     state === 'disabled' ? null : whyHaGaveUp(resource, resource.haState, api, sent),
   isSettled: (resource, first, { state }) => state !== 'ignored' || hasNodeLetGo(resource, first),
   isSo: (resource, { state }, api) =>
-    resource.entry !== null && wishOf(resource.entry) === state && isAsWished(resource, api),
+    resource.entry !== null && requestedStateOf(resource.entry) === state && isInRequestedState(resource, api),
   blocker: (resource, { state }) =>
     notManaged(resource) ??
     (state === 'disabled' || resource.haState !== 'error'
@@ -191,7 +191,7 @@ function moveByHa(
       const { vmid, haState, entry } = resource;
       const first = notManaged(resource);
       if (first !== null) return first;
-      if (entry !== null && wishOf(entry) === 'ignored')
+      if (entry !== null && requestedStateOf(entry) === 'ignored')
         return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
       if (isHaWorking(haState))
         return {

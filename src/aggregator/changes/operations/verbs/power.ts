@@ -12,7 +12,7 @@ import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestOperation, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
-import { wishOf } from '../operatedResource.ts';
+import { requestedStateOf } from '../operatedResource.ts';
 import type { SentOperation, Operation } from '../verb.ts';
 
 /** The operations that change the power state of a guest, including guests managed by HA. */
@@ -39,7 +39,7 @@ async function isToBeStopped(guest: OperatedGuest, api: ClusterApi): Promise<boo
   if (guest.isManaged !== true) return false;
   const path = `/cluster/ha/resources/${haSid(guest.kind, guest.vmid)}`;
   const { rows } = parsePveRows(pveHaResource, [await api.get(path)]);
-  return rows.some((resource) => /^(?:stopped|disabled)$/.test(wishOf(resource) ?? ''));
+  return rows.some((resource) => /^(?:stopped|disabled)$/.test(requestedStateOf(resource) ?? ''));
 }
 
 /** Whether a stop request for the running guest is so recent that HA may not have read it. */
