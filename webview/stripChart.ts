@@ -84,11 +84,11 @@ function bar(segment: StripSegment, x: (atMs: number) => number): TemplateResult
   const left = x(segment.fromMs);
   const width = Math.max(leastPx, x(segment.toMs) - left);
   const top = (rowPx - height) / 2;
-  const hasWord = height >= 10 && width > segment.label.length * letterPx + 8;
+  const hasLabel = height >= 10 && width > segment.label.length * letterPx + 8;
   return svg`<g class="bar tone-${segment.tone}">
     <title>${segment.hint}</title>
     <rect x=${left} y=${top} width=${width} height=${height}></rect>
-    ${hasWord ? svg`<text x=${left + 4} y=${rowPx / 2 + 4}>${segment.label}</text>` : ''}
+    ${hasLabel ? svg`<text x=${left + 4} y=${rowPx / 2 + 4}>${segment.label}</text>` : ''}
   </g>`;
 }
 

@@ -90,12 +90,12 @@ function replyText(body: Readonly<Record<string, unknown>> | null): string | nul
   if (body === null) return null;
   const message = typeof body.message === 'string' ? body.message : null;
   const { detail } = body;
-  const reason = isObject(detail) ? reasonWords(detail) : typeof detail === 'string' ? detail : '';
+  const reason = isObject(detail) ? formatUpstreamReason(detail) : typeof detail === 'string' ? detail : '';
   return reason === '' ? message : message === null ? reason : `${message} ${reason}`;
 }
 
 /** Formats the reason of a forwarded error: "(proxmox session acquisition failed, Proxmox returned HTTP 401)". */
-function reasonWords({ reason, upstream_status: status }: Readonly<Record<string, unknown>>): string {
+function formatUpstreamReason({ reason, upstream_status: status }: Readonly<Record<string, unknown>>): string {
   if (typeof reason !== 'string') return '';
   const text = reason.replaceAll('_', ' ');
   return typeof status === 'number' ? clientMessages.upstreamReason({ reason: text, status }) : `(${text})`;

@@ -105,7 +105,7 @@ export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z
  */
 function rejectionOf(reply: HttpReply): Error {
   const { status, body } = reply;
-  const errorBody = wordsOf(body);
+  const errorBody = parseErrorBody(body);
   if (errorBody !== null && status >= 400 && status !== 401 && status !== 429)
     return new ServerRejectionError(status, errorBody.reason, plainText(errorBody.detail, 600));
   const failure = replyFailure(reply, '');
@@ -118,7 +118,7 @@ function rejectionOf(reply: HttpReply): Error {
  * Parses an error body: `{reason, detail}` for a rejection, `{detail: […]}` for a validation error, or `{message,
  * detail}` for a server error.
  */
-function wordsOf(body: string): { readonly reason: string | null; readonly detail: string } | null {
+function parseErrorBody(body: string): { readonly reason: string | null; readonly detail: string } | null {
   let value: unknown;
   try {
     value = JSON.parse(body);
@@ -127,8 +127,8 @@ function wordsOf(body: string): { readonly reason: string | null; readonly detai
   }
   if (typeof value !== 'object' || value === null) return null;
   const { reason, detail, message } = value as Readonly<Record<string, unknown>>;
-  const word = typeof reason === 'string' ? reason : null;
-  if (typeof detail === 'string' && word !== null) return { reason: word, detail };
+  const code = typeof reason === 'string' ? reason : null;
+  if (typeof detail === 'string' && code !== null) return { reason: code, detail };
   if (typeof message === 'string')
     return { reason: null, detail: typeof detail === 'string' ? `${message}. ${detail}` : `${message}.` };
   if (!Array.isArray(detail)) return null;

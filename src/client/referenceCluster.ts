@@ -10,7 +10,7 @@ import { sectionNames } from '../contract/model/sectionNames.ts';
 import { lastArmedMs } from '../contract/model/seenMoment.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
-import { ageWords } from './referenceNodes.ts';
+import { timestampStates } from './referenceNodes.ts';
 import { type ReferenceParts, rowsIn, toSection } from './referenceParts.ts';
 
 /**
@@ -157,11 +157,11 @@ function quorumOf(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
 function toMaster(row: HaStatusItem | undefined, isWhole: boolean): HaMaster {
   if (row === undefined) return isWhole ? { ...unreportedMaster, state: 'never' } : unreportedMaster;
   const text = parseHaStatusText(row.status ?? '');
-  const word = text?.word ?? '';
+  const keyword = text?.state ?? '';
   const method = /(static|dynamic) load CRS/.exec(text?.suffix ?? '')?.[1];
   return {
     node: row.node,
-    state: word === 'active' || word === 'idle' ? word : (ageWords.get(word) ?? 'unknown'),
+    state: keyword === 'active' || keyword === 'idle' ? keyword : (timestampStates.get(keyword) ?? 'unknown'),
     scheduler: method === 'static' || method === 'dynamic' ? method : text === null ? 'unknown' : 'basic',
     timestampS: row.timestamp,
     rawStatus: row.status,
@@ -172,9 +172,9 @@ function toMaster(row: HaStatusItem | undefined, isWhole: boolean): HaMaster {
 function toFencing(row: HaStatusItem | undefined, known: Cluster | undefined, nowMs: number): HaFencing {
   if (row === undefined)
     return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
-  const word = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
+  const keyword = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
   const state =
-    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((known) => known === word) ?? 'unknown';
+    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((known) => known === keyword) ?? 'unknown';
   const mode = row.resource_mode ?? /resource mode: (\w+)/.exec(row.status ?? '')?.[1] ?? null;
   return {
     state,

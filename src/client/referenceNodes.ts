@@ -5,12 +5,12 @@ import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
 /** The texts with which Proxmox marks a master or LRM status whose timestamp is too old or in the future. */
-export const ageWords: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
+export const timestampStates: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
   ['old timestamp - dead?', 'silent'],
   ['detected time drift!', 'clockDrift'],
 ]);
 
-const lrmWords: ReadonlyMap<string, Lrm['state']> = new Map<string, Lrm['state']>([
+const lrmStates: ReadonlyMap<string, Lrm['state']> = new Map<string, Lrm['state']>([
   ['active', 'active'],
   ['idle', 'idle'],
   ['wait_for_agent_lock', 'waitingForLock'],
@@ -21,7 +21,7 @@ const lrmWords: ReadonlyMap<string, Lrm['state']> = new Map<string, Lrm['state']
   ['shutdown mode', 'shuttingDown'],
   ['disarm mode', 'disarmed'],
   ['unable to read lrm status', 'unreadable'],
-  ...ageWords,
+  ...timestampStates,
 ]);
 
 function toLrm(row: HaStatusItem | undefined): Lrm | null {
@@ -29,7 +29,7 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
   const text = parseHaStatusText(row.status ?? '');
   const watchdog = text?.watchdog ?? null;
   return {
-    state: lrmWords.get(text?.word ?? '') ?? 'unknown',
+    state: lrmStates.get(text?.state ?? '') ?? 'unknown',
     watchdog:
       watchdog === null || watchdog === 'active' || watchdog === 'standby' || watchdog === 'released'
         ? watchdog

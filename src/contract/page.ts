@@ -18,7 +18,7 @@ import type { StateView, Tone } from './stateView.ts';
  */
 
 /** A part of a line: plain text or a styled element. */
-export type Word =
+export type Span =
   | string
   | { readonly strong: string }
   | { readonly quiet: string }
@@ -42,7 +42,7 @@ export type Word =
   /** `about` describes the link's target for screen readers. */
   | { readonly link: string; readonly about?: string; readonly action: PageAction };
 
-export type Line = string | readonly Word[];
+export type Line = string | readonly Span[];
 
 /** A line of text. */
 export interface TextBlock {

@@ -113,14 +113,14 @@ export function promptForText(options: vscode.InputBoxOptions): Thenable<string 
 }
 
 /** The texts of an input box. */
-export interface BoxWords {
+export interface InputBoxText {
   readonly title?: string;
   readonly prompt?: string;
   readonly validationMessage?: string;
 }
 
 /** Sanitizes and sets the texts of an input box. */
-export function putWords(box: vscode.InputBox, { title, prompt, validationMessage }: BoxWords): void {
+export function setInputBoxText(box: vscode.InputBox, { title, prompt, validationMessage }: InputBoxText): void {
   if (title !== undefined) box.title = messageText(title);
   if (prompt !== undefined) box.prompt = messageText(prompt);
   if (validationMessage !== undefined) box.validationMessage = messageText(validationMessage);

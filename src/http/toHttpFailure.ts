@@ -27,7 +27,7 @@ export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust)
   const systemCode = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
   const code = systemCodes[systemCode] ?? tlsCode(systemCode) ?? 'connectionReset';
   const message =
-    tlsWords[code] ??
+    tlsFailureTexts[code] ??
     (cause instanceof Error ? plainText(redactText(cause.message)) : httpMessages.connectionFailed());
   return new HttpFailure(code, endpoint, message, { cause: error });
 }
@@ -43,7 +43,7 @@ function tlsCode(systemCode: string): HttpFailureCode | null {
 }
 
 /** Replacements for OpenSSL's messages, which contain source file locations. */
-const tlsWords: Partial<Readonly<Record<HttpFailureCode, string>>> = {
+const tlsFailureTexts: Partial<Readonly<Record<HttpFailureCode, string>>> = {
   tlsToPlainPort: httpMessages.tlsUnsupported(),
   tlsTooOld: httpMessages.tlsTooOld(),
 };

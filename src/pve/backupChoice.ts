@@ -21,7 +21,7 @@ export function choiceOfJob({ vmid, all, exclude, pool }: BackupJobRecord): Back
 export function choiceOfArguments(text: string): BackupChoice | null {
   const words = text.split(' ');
   const values = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
-  const firstOption = words.findIndex((word) => word.startsWith('--'));
+  const firstOption = words.findIndex((state) => state.startsWith('--'));
   const vmids = numbersIn((firstOption === -1 ? words : words.slice(0, firstOption)).join());
   const exclude = numbersIn(values('--exclude').join());
   const all = values('--all').includes('1') || exclude.length > 0;

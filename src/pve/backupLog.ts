@@ -12,7 +12,7 @@ export interface BackupLog {
   readonly guests: ReadonlyMap<number, string | null>;
 }
 
-const firstWords = 'INFO: starting new backup job: vzdump ';
+const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
 
 /** Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
@@ -33,7 +33,7 @@ export async function readBackupLog(
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
     for (const { t } of parsePveRows(pveTaskLogLine, rows).rows) {
-      if (t?.startsWith(firstWords) === true) choice ??= choiceOfArguments(t.slice(firstWords.length));
+      if (t?.startsWith(jobStartPrefix) === true) choice ??= choiceOfArguments(t.slice(jobStartPrefix.length));
       const saved = /^INFO: Finished Backup of VM (\d+)/.exec(t ?? '');
       if (saved !== null) guests.set(Number(saved[1]), null);
       const failed = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(t ?? '');

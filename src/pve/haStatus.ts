@@ -106,7 +106,7 @@ export function pveHaStatusRow(row: RawRow): PveHaStatusRow | null {
 export interface HaStatusText {
   readonly node: string;
   /** The first item in the parentheses, such as `active` or `old timestamp - dead?`. */
-  readonly word: string;
+  readonly state: string;
   /** The watchdog state, such as `active` from `watchdog active`. */
   readonly watchdog: string | null;
   /** The text after the parentheses, without the leading dash. */
@@ -125,27 +125,27 @@ export function parseHaStatusText(text: string): HaStatusText | null {
   const watchdog = parts.find((part) => part.startsWith('watchdog '));
   return {
     node,
-    word: parts[0] ?? '',
+    state: parts[0] ?? '',
     watchdog: watchdog?.slice('watchdog '.length) ?? null,
     suffix: rest.replace(/^\s*-\s*/, ''),
   };
 }
 
-export type MasterWord = 'active' | 'idle' | 'silent' | 'clockDrift' | 'unknown';
+export type MasterState = 'active' | 'idle' | 'silent' | 'clockDrift' | 'unknown';
 
 /** A Map, because a key such as `constructor` would match an object's prototype. */
-const masterWords: ReadonlyMap<string, MasterWord> = new Map(
+const masterStates: ReadonlyMap<string, MasterState> = new Map(
   Object.entries({
     active: 'active',
     idle: 'idle',
     'old timestamp - dead?': 'silent',
     'detected time drift!': 'clockDrift',
-  } satisfies Record<string, MasterWord>),
+  } satisfies Record<string, MasterState>),
 );
 
 /** Returns the state of the CRM master from its status text. */
-export function masterWord(text: HaStatusText | null): MasterWord {
-  return masterWords.get(text?.word ?? '') ?? 'unknown';
+export function masterState(text: HaStatusText | null): MasterState {
+  return masterStates.get(text?.state ?? '') ?? 'unknown';
 }
 
 /** Returns the scheduler mode from the suffix of the master row. No suffix means `basic`. */
@@ -156,7 +156,7 @@ export function schedulerOf(text: HaStatusText | null): 'basic' | 'static' | 'dy
   return method === 'static' || method === 'dynamic' ? method : 'unknown';
 }
 
-export type LrmWord =
+export type LrmState =
   | 'active'
   | 'idle'
   | 'waitingForLock'
@@ -171,7 +171,7 @@ export type LrmWord =
   | 'unknown';
 
 /** A Map, because a key such as `constructor` would match an object's prototype. */
-const lrmWords: ReadonlyMap<string, LrmWord> = new Map(
+const lrmStates: ReadonlyMap<string, LrmState> = new Map(
   Object.entries({
     active: 'active',
     idle: 'idle',
@@ -186,10 +186,10 @@ const lrmWords: ReadonlyMap<string, LrmWord> = new Map(
     'old timestamp - dead?': 'silent',
     'detected time drift!': 'clockDrift',
     'unable to read lrm status': 'unreadable',
-  } satisfies Record<string, LrmWord>),
+  } satisfies Record<string, LrmState>),
 );
 
 /** Returns the state of a node's LRM from its status text. */
-export function lrmWord(text: HaStatusText | null): LrmWord {
-  return lrmWords.get(text?.word ?? '') ?? 'unknown';
+export function lrmState(text: HaStatusText | null): LrmState {
+  return lrmStates.get(text?.state ?? '') ?? 'unknown';
 }

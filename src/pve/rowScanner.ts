@@ -22,8 +22,8 @@ isPlain[quote] = 0;
 isPlain[backslash] = 0;
 
 /** Characters that occur in numbers and in literals such as `null`. */
-const isOfWord = new Uint8Array(256);
-for (const byte of Buffer.from('0123456789+-.Eaeflnrstu')) isOfWord[byte] = 1;
+const isLiteralByte = new Uint8Array(256);
+for (const byte of Buffer.from('0123456789+-.Eaeflnrstu')) isLiteralByte[byte] = 1;
 
 /**
  * The powers of ten that a double represents exactly. Dividing an integer by one of them rounds the same way as
@@ -294,7 +294,7 @@ export class RowScanner {
       const value = digits / (powers[decimals] as number);
       return digitsAt === start ? value : -value;
     }
-    while (isOfWord[body[at] as number] === 1) at += 1;
+    while (isLiteralByte[body[at] as number] === 1) at += 1;
     this.#at = at;
     return parsed(body.toString('latin1', start, at));
   }
@@ -328,6 +328,6 @@ function startsWith(body: Buffer, at: number, text: Buffer): boolean {
 }
 
 /** Returns a name's hash slot, based on its first word. */
-function slotOf(word: number): number {
-  return Math.imul(word, 0x9e3779b1) >>> (32 - slotBits);
+function slotOf(state: number): number {
+  return Math.imul(state, 0x9e3779b1) >>> (32 - slotBits);
 }

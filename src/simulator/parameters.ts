@@ -8,7 +8,7 @@ export interface Rule {
   readonly maxLength?: number;
   readonly minLength?: number;
   readonly pattern?: RegExp;
-  readonly words?: readonly string[];
+  readonly allowedValues?: readonly string[];
   /** Returns the error message for an invalid value, or null. */
   readonly format?: (value: string, name: string) => string | null;
   readonly required?: boolean;
@@ -40,7 +40,7 @@ export const number = (minimum?: number, maximum?: number): Rule => ({
   type: 'number',
 });
 export const flag: Rule = { type: 'boolean' };
-export const words = (...list: readonly string[]): Rule => ({ type: 'string', words: list });
+export const allowedValues = (...list: readonly string[]): Rule => ({ type: 'string', allowedValues: list });
 export const required = (rule: Rule): Rule => ({ ...rule, required: true });
 
 /** The rule for a VMID. */
@@ -117,8 +117,8 @@ export function mistakeIn(value: string, rule: Rule, name: string): string | nul
     return `value may only be ${rule.maxLength} characters long`;
   if (rule.minLength !== undefined && value.length < rule.minLength)
     return `value must be at least ${rule.minLength} characters long`;
-  if (rule.words !== undefined && !rule.words.includes(value))
-    return `value '${value}' does not have a value in the enumeration '${rule.words.join(', ')}'`;
+  if (rule.allowedValues !== undefined && !rule.allowedValues.includes(value))
+    return `value '${value}' does not have a value in the enumeration '${rule.allowedValues.join(', ')}'`;
   if (rule.pattern !== undefined && !rule.pattern.test(value))
     return 'value does not match the regex pattern';
   return null;

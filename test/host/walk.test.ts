@@ -124,11 +124,11 @@ describe("an operator's day", function () {
   /** Simulates pressing Enter in the node shell that the command opened. */
   const shell = async (name: string): Promise<void> => {
     const [text = ''] = await typedInTerminals(() => command(name, node));
-    const [, word, host] =
+    const [, action, host] =
       /^ssh root@192\.0\.2\.\d+ ha-manager crm-command node-maintenance (enable|disable) (\S+)$/.exec(text) ??
       [];
     assert.ok(host, text);
-    await admin(`/nodes/${host}/maintenance`, { enabled: word === 'enable' });
+    await admin(`/nodes/${host}/maintenance`, { enabled: action === 'enable' });
   };
 
   /**

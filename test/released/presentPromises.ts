@@ -227,10 +227,10 @@ async function optionPromises(): Promise<string[]> {
   for (const [program, args] of Object.entries(helps)) {
     const { stdout } = await runNode([...args, '--help']);
     const options = stdout.matchAll(/--[a-z][\w-]*/g);
-    const words = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
+    const subcommands = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
     lines.push(
       ...[...options].map(([option]) => `${program} has ${option}`),
-      ...[...words].map(([, word]) => `${program} has ${word}`),
+      ...[...subcommands].map(([, subcommand]) => `${program} has ${subcommand}`),
     );
   }
   return lines;

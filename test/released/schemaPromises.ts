@@ -93,10 +93,10 @@ export function schemaPromises(
 
   function typesOf(given: JsonSchema): string[] {
     // Responses may gain enum values, but a request value that was accepted must stay accepted.
-    const words = given.enum ?? (given.const === undefined ? undefined : [given.const]);
-    if (words !== undefined)
-      return words.map((word) =>
-        direction === 'request' ? JSON.stringify(word) : word === null ? 'null' : typeof word,
+    const values = given.enum ?? (given.const === undefined ? undefined : [given.const]);
+    if (values !== undefined)
+      return values.map((value) =>
+        direction === 'request' ? JSON.stringify(value) : value === null ? 'null' : typeof value,
       );
     if (given.type === undefined)
       return given.allOf === undefined && given.properties === undefined ? ['anything'] : [];

@@ -108,28 +108,28 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       (vmid) => ({ name: `copy-${vmid}` }),
       () => false,
     );
-    const word = type === 'qemu' ? 'VM' : 'container';
+    const label = type === 'qemu' ? 'VM' : 'container';
     const diskKey = type === 'qemu' ? 'scsi0' : 'rootfs';
     return {
-      [`starting a ${word}`]: operation('start', off, none, runs),
-      [`shutting a ${word} down`]: operation('shutdown', {}, none, isOff),
-      [`stopping a ${word}`]: operation('stop', {}, none, isOff),
-      [`restarting a ${word}`]: operation('reboot', {}, none, isNew),
-      [`moving a running ${word}`]: operation('migrate', {}, () => ({ target: to }), isThere),
-      [`moving a stopped ${word}`]: operation('migrate', off, () => ({ target: to }), isThere),
-      [`taking a snapshot of a ${word}`]: operation(
+      [`starting a ${label}`]: operation('start', off, none, runs),
+      [`shutting a ${label} down`]: operation('shutdown', {}, none, isOff),
+      [`stopping a ${label}`]: operation('stop', {}, none, isOff),
+      [`restarting a ${label}`]: operation('reboot', {}, none, isNew),
+      [`moving a running ${label}`]: operation('migrate', {}, () => ({ target: to }), isThere),
+      [`moving a stopped ${label}`]: operation('migrate', off, () => ({ target: to }), isThere),
+      [`taking a snapshot of a ${label}`]: operation(
         'snapshot',
         { storage: 'local-zfs' },
         () => ({ name: 'now' }),
         (guest) => guest.snapshots.has('now'),
       ),
-      [`deleting a snapshot of a ${word}`]: operation(
+      [`deleting a snapshot of a ${label}`]: operation(
         'delete_snapshot',
         { storage: 'local-zfs', snapshots },
         () => ({ name: 'then' }),
         (guest) => !guest.snapshots.has('then'),
       ),
-      [`backing a ${word} up`]: operation(
+      [`backing a ${label} up`]: operation(
         'backup',
         {},
         () => ({ storage: 'nas' }),
@@ -138,13 +138,13 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
             .ofGuest(vmid)
             .some(({ content, sizeBytes }) => content === 'backup' && sizeBytes > 0),
       ),
-      [`moving a disk of a ${word}`]: operation(
+      [`moving a disk of a ${label}`]: operation(
         'move_disk',
         { ...off, storage: 'local-zfs' },
         () => ({ disk: diskKey, storage: 'nas' }),
         ({ config }) => config.get(diskKey)?.startsWith('nas:') === true,
       ),
-      [`cloning a ${word}`]: {
+      [`cloning a ${label}`]: {
         ...clone,
         takesNumber: true,
         // The new guest gets the next free VMID, and its name when the task ends.

@@ -128,10 +128,10 @@ describe('parameters of simulated writes', () => {
               differences.push(`${label}: length ${schema.maxLength} is not ${rule.maxLength}`);
             if (
               schema.enum !== undefined &&
-              rule.words !== undefined &&
-              schema.enum.join() !== rule.words.join()
+              rule.allowedValues !== undefined &&
+              schema.enum.join() !== rule.allowedValues.join()
             )
-              differences.push(`${label}: ${schema.enum.join()} is not ${rule.words.join()}`);
+              differences.push(`${label}: ${schema.enum.join()} is not ${rule.allowedValues.join()}`);
           }
         }
       }

@@ -95,7 +95,7 @@ function secondLine(columns: TableModel['columns'], { cells }: TableRow): Templa
     .filter(({ id, priority }) => priority > 1 && saysSomething(cells[id]))
     .map(
       ({ id, title, priority }) =>
-        html`<span class="more-p${priority}">${title} ${drawWords(cells[id])}</span>`,
+        html`<span class="more-p${priority}">${title} ${renderCellContent(cells[id])}</span>`,
     )}</span>`;
 }
 
@@ -135,7 +135,7 @@ function saysSomething(cell: Cell | undefined): boolean {
 }
 
 /** @param about the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
-function drawWords(cell: Cell | undefined, about = ''): TemplateResult {
+function renderCellContent(cell: Cell | undefined, about = ''): TemplateResult {
   return html`${cell === undefined ? nothing : drawText(cell)}${
     cell?.marks === undefined ? nothing : html` · ${deadlineTimer(cell.marks, about)}`
   }`;
@@ -149,16 +149,16 @@ function drawText({ text, timedText, sinceMs }: Cell): TemplateResult | string {
 const shortName = /^\S{1,20}$/;
 
 function drawCell(cell: Cell, about = ''): TemplateResult {
-  const words = drawWords(cell, about);
+  const content = renderCellContent(cell, about);
   const isWhole = shortName.test(cell.text);
   const hint = cell.hint ?? nothing;
   // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
   // filtering.
   if (cell.icon === undefined && cell.ratio === undefined)
-    return html`<span class=${isWhole ? 'whole' : nothing} title=${hint}>${words}</span>`;
+    return html`<span class=${isWhole ? 'whole' : nothing} title=${hint}>${content}</span>`;
   return html`<span class="cell" title=${hint}>${
     cell.icon === undefined ? nothing : toneIcon(cell.icon, cell.tone ?? 'calm')
-  }<span class=${isWhole ? 'whole' : nothing}>${words}</span>${
+  }<span class=${isWhole ? 'whole' : nothing}>${content}</span>${
     cell.ratio === undefined
       ? nothing
       : html`<meter min="0" max="1" class=${cell.tone ?? nothing} .value=${cell.ratio} aria-hidden="true"></meter>`

@@ -31,11 +31,11 @@ export class ClusterIdentity<Address> {
     const known = this.#known;
     const isTrusted = this.#trusted.has(address);
     const isOther = known !== null && !(isTrusted ? mayHaveBecome(known, reported) : isSame(known, reported));
-    const detours = isTrusted ? this.#noteDetour(address, isOther ? words(reported) : null) : null;
+    const detours = isTrusted ? this.#noteDetour(address, isOther ? describeIdentity(reported) : null) : null;
     if (known !== null && detours !== null)
-      return collectMessages.alternatingClusters({ expected: words(known), other: detours });
+      return collectMessages.alternatingClusters({ expected: describeIdentity(known), other: detours });
     if (known !== null && isOther)
-      return collectMessages.wrongCluster({ actual: words(reported), expected: words(known) });
+      return collectMessages.wrongCluster({ actual: describeIdentity(reported), expected: describeIdentity(known) });
     this.#trusted.add(address);
     this.#known = reported;
     return null;
@@ -109,7 +109,7 @@ function sharesMember(known: Identity, reported: Identity, byAddress: boolean): 
   });
 }
 
-function words({ name, members }: Identity): string {
+function describeIdentity({ name, members }: Identity): string {
   const nodes = [...members.keys()].sort().slice(0, 5).join(', ');
   return name === null
     ? collectMessages.standaloneNode({ node: nodes })

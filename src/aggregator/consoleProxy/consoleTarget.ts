@@ -58,7 +58,7 @@ async function findGuest(
   const guest = await findRow(api, vmid);
   if (guest === null || guest.node === null)
     throw new ChangeRejectedError(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
-  const who = wordsOf(key, guest);
+  const who = guestLabel(key, guest);
   if (name != null && name !== guest.name)
     throw new ChangeRejectedError(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: who, name }));
   if (guest.template === true)
@@ -120,7 +120,7 @@ async function displayOf(
   const serial = serialPort.test(vga) ? vga : ports[0];
   const hasScreen = vga !== 'none' && !serialPort.test(vga);
   const display = requested ?? (hasScreen ? 'screen' : 'terminal');
-  const who = wordsOf(key, guest);
+  const who = guestLabel(key, guest);
   if (display === 'screen' && !hasScreen)
     throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));
   if (display === 'terminal' && serial === undefined)
@@ -134,7 +134,7 @@ async function displayOf(
   return { display, serial: display === 'terminal' ? serial : undefined, hasTerminal: serial !== undefined };
 }
 
-function wordsOf(key: string, { type, vmid, name }: PveGuestRow): string {
+function guestLabel(key: string, { type, vmid, name }: PveGuestRow): string {
   const guest = `${type === 'lxc' ? 'CT' : 'VM'} ${vmid}${name === null ? '' : ` (${name})`}`;
   return consoleProxyMessages.guestInCluster({ guest, cluster: key });
 }

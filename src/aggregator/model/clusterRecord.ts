@@ -2,7 +2,7 @@ import type { Cluster, HaFencing, HaMaster } from '../../contract/model/cluster.
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { lastArmedMs } from '../../contract/model/seenMoment.ts';
 import { clusterBadge, nameInStatus } from '../../pve/clusterStatus.ts';
-import { masterWord, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
+import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { computeQuorum } from './quorum.ts';
@@ -76,7 +76,7 @@ function buildMaster(parts: ClusterParts): HaMaster {
   const text = parseHaStatusText(row.status ?? '');
   return {
     node: row.node,
-    state: masterWord(text),
+    state: masterState(text),
     scheduler: schedulerOf(text),
     timestampS: row.timestamp,
     rawStatus: row.status,
@@ -91,7 +91,7 @@ function buildFencing(parts: ClusterParts, context: BuildContext, previous: Clus
     const state = isHaStatusWhole(parts) ? 'notOffered' : 'unknown';
     return { state, resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   }
-  const state = fencingStates.find((word) => word === row['armed-state']) ?? 'unknown';
+  const state = fencingStates.find((candidate) => candidate === row['armed-state']) ?? 'unknown';
   const mode = row.resource_mode;
   const switchedOff = state === 'disarming' || state === 'disarmed';
   const before = previous?.fencing;

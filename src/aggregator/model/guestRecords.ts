@@ -81,7 +81,7 @@ function makeResources(
     const row = rows.get(sid);
     const config = configs.get(sid);
     const known = before.get(sid);
-    const [kindWord = '', number = ''] = sid.split(':');
+    const [prefix = '', number = ''] = sid.split(':');
     const vmid = /^\d+$/.test(number) ? Number(number) : null;
     const state = row?.state ?? null;
     const group = row?.group ?? config?.group ?? null;
@@ -91,7 +91,7 @@ function makeResources(
       id: `ha:${context.key}/${sid}`,
       cluster: context.key,
       sid,
-      kind: kindWord === 'vm' || kindWord === 'ct' ? kindWord : 'unknown',
+      kind: prefix === 'vm' || prefix === 'ct' ? prefix : 'unknown',
       vmid,
       name: vmid === null ? null : (names.get(vmid) ?? known?.name ?? null),
       requestState: setting(row?.request_state, config?.state, 'started'),

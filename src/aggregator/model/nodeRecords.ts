@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { NodeStorage } from '../../contract/model/guestTies.ts';
 import type { ClusterNode, Lrm } from '../../contract/model/node.ts';
 import type { PveNodeRow } from '../../pve/clusterResources.ts';
-import { lrmWord, parseHaStatusText } from '../../pve/haStatus.ts';
+import { lrmState, parseHaStatusText } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { isConfigCurrent } from './quorumInput.ts';
@@ -86,7 +86,7 @@ function buildLrm(parts: ClusterParts, node: string): Lrm | null {
   const text = parseHaStatusText(row.status ?? '');
   const { watchdog } = text ?? { watchdog: null };
   return {
-    state: lrmWord(text),
+    state: lrmState(text),
     watchdog:
       watchdog === null || watchdog === 'active' || watchdog === 'standby' || watchdog === 'released'
         ? watchdog

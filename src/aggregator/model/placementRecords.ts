@@ -50,7 +50,7 @@ export function buildRules(parts: ClusterParts, key: string): HaRule[] {
 }
 
 /** A node rule without an affinity is positive. Negative node rules exist since PVE 9.2.6. */
-function ruleAffinity(word: string | null, kind: HaRule['kind']): HaRule['affinity'] {
-  if (word === 'positive' || word === 'negative') return word;
-  return word === null && kind === 'nodeAffinity' ? 'positive' : 'unknown';
+function ruleAffinity(value: string | null, kind: HaRule['kind']): HaRule['affinity'] {
+  if (value === 'positive' || value === 'negative') return value;
+  return value === null && kind === 'nodeAffinity' ? 'positive' : 'unknown';
 }

@@ -5,8 +5,8 @@ import type { RawRow } from '../../pve/values.ts';
  * kebab-case keys. Zero is always preserved as a value.
  */
 
-const trueWords = new Set(['1', 'true', 'yes', 'on']);
-const falseWords = new Set(['0', 'false', 'no', 'off', '']);
+const trueValues = new Set(['1', 'true', 'yes', 'on']);
+const falseValues = new Set(['0', 'false', 'no', 'off', '']);
 
 /** Converts booleans, integers and digit strings to an integer. Anything else, including floats, becomes `null`. */
 export function coerceInt(value: unknown): number | null {
@@ -21,9 +21,9 @@ export function coerceBool(value: unknown): boolean | null {
   if (typeof value === 'boolean') return value;
   if (typeof value === 'number') return Number.isNaN(value) ? null : value !== 0;
   if (typeof value !== 'string') return null;
-  const word = value.trim().toLowerCase();
-  if (trueWords.has(word)) return true;
-  return falseWords.has(word) ? false : null;
+  const normalized = value.trim().toLowerCase();
+  if (trueValues.has(normalized)) return true;
+  return falseValues.has(normalized) ? false : null;
 }
 
 /** Returns a string unchanged, and `null` for anything else. */

@@ -37,7 +37,7 @@ export interface CompatOperationsOptions {
 const dispatchMs = 25_000;
 
 /** The proxbox-api result for a guest that is already in the requested state, by operation. */
-const alreadyWords: Readonly<Partial<Record<GuestOperation, string>>> = {
+const noOpResults: Readonly<Partial<Record<GuestOperation, string>>> = {
   start: 'already_running',
   resume: 'already_running',
   shutdown: 'already_stopped',
@@ -102,7 +102,7 @@ function registerRoutesFor(
             atOnce: 1,
           })
           .catch((error: unknown) => {
-            throw error instanceof ChangeRejectedError ? inPublishedWords(error) : error;
+            throw error instanceof ChangeRejectedError ? toCompatError(error) : error;
           });
       const item = await dispatched(intent, uuid);
       const preflight =
@@ -117,7 +117,7 @@ function registerRoutesFor(
         vmid,
         vm_type: kind,
         endpoint_id: query.endpoint_id ?? cluster.endpointIds[0] ?? null,
-        result: item.status === 'skipped' ? (alreadyWords[verb] ?? 'already_so') : 'ok',
+        result: item.status === 'skipped' ? (noOpResults[verb] ?? 'already_so') : 'ok',
         proxmox_task_upid: upid,
         journal_entry_url: `/intent/runs/${encodeURIComponent(uuid)}`,
         dispatched_at: new Date(item.started_at_ms ?? 0).toISOString(),
@@ -191,7 +191,7 @@ async function dispatched(intent: IntentService, uuid: string): Promise<RunItemR
   return item.finally(() => owned.dispose());
 }
 
-function inPublishedWords({ status, reason, detail, extra }: ChangeRejectedError): ChangeRejectedError {
+function toCompatError({ status, reason, detail, extra }: ChangeRejectedError): ChangeRejectedError {
   return new ChangeRejectedError(status, publishedReasons[reason] ?? reason, detail, extra);
 }
 
@@ -201,14 +201,14 @@ function requireDispatched(
   extra: Readonly<Record<string, unknown>>,
 ): void {
   if (status !== 'failed' && status !== 'outcome_unknown') return;
-  const word = publishedReasons[reason ?? ''] ?? reason ?? 'proxmox_error';
+  const compatReason = publishedReasons[reason ?? ''] ?? reason ?? 'proxmox_error';
   const code =
-    word === 'vm_not_found_in_cluster'
+    compatReason === 'vm_not_found_in_cluster'
       ? 404
-      : ['proxmox_error', 'outcome_unknown', 'cluster_unreachable'].includes(word)
+      : ['proxmox_error', 'outcome_unknown', 'cluster_unreachable'].includes(compatReason)
         ? 502
-        : ['permission_denied', 'endpoint_writes_disabled'].includes(word)
+        : ['permission_denied', 'endpoint_writes_disabled'].includes(compatReason)
           ? 403
           : 400;
-  throw new ChangeRejectedError(code, word, message ?? apiErrorMessages.operationFailed(), extra);
+  throw new ChangeRejectedError(code, compatReason, message ?? apiErrorMessages.operationFailed(), extra);
 }

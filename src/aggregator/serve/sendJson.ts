@@ -76,7 +76,7 @@ async function* inTurns(pieces: Iterable<string>): AsyncGenerator<string, void> 
 export function acceptsGzip(header: string | string[] | undefined): boolean {
   const weights = new Map<string, number>();
   for (const part of String(header ?? '').split(',')) {
-    const [coding = '', ...parameters] = part.split(';').map((word) => word.trim().toLowerCase());
+    const [coding = '', ...parameters] = part.split(';').map((token) => token.trim().toLowerCase());
     const weight = parameters.find((parameter) => parameter.startsWith('q='))?.slice(2);
     weights.set(coding, weight === undefined ? 1 : Number(weight));
   }

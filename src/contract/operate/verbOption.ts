@@ -29,7 +29,7 @@ export interface TextsOption extends Taken, TextForm {
   readonly type: 'texts';
 }
 
-export interface WordOption extends Taken {
+export interface EnumOption extends Taken {
   readonly type: 'word';
   readonly of: readonly string[];
 }
@@ -38,7 +38,7 @@ export interface FlagOption extends Taken {
   readonly type: 'flag';
 }
 
-export type OptionDeclaration = TextOption | TextsOption | WordOption | FlagOption;
+export type OptionDeclaration = TextOption | TextsOption | EnumOption | FlagOption;
 
 /** The options of an operation, by name. */
 export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
@@ -47,8 +47,8 @@ type ValueOf<Option> = Option extends { readonly type: 'flag' }
   ? boolean
   : Option extends { readonly type: 'texts' }
     ? readonly string[]
-    : Option extends { readonly type: 'word'; readonly of: readonly (infer Word)[] }
-      ? Word
+    : Option extends { readonly type: 'word'; readonly of: readonly (infer Value)[] }
+      ? Value
       : string;
 
 type OptionalIn<Takes> = {

@@ -1,7 +1,7 @@
 /** The parsed status text of a master or LRM row: `NODE (STATE, WATCHDOG, TIME) - SUFFIX`. */
 export interface HaStatusText {
   readonly node: string;
-  readonly word: string;
+  readonly state: string;
   readonly watchdog: string | null;
   readonly suffix: string;
 }
@@ -18,7 +18,7 @@ export function parseHaStatusText(text: string): HaStatusText | null {
   const watchdog = parts.find((part) => part.startsWith('watchdog '));
   return {
     node: text.slice(0, open),
-    word: parts[0] ?? '',
+    state: parts[0] ?? '',
     watchdog: watchdog?.slice('watchdog '.length) ?? null,
     suffix: text.slice(close + 1).replace(/^[\s-]+/, ''),
   };

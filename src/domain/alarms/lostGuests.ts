@@ -2,7 +2,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
-import { restartsElsewhere, wantedWord } from '../states/haResourceStates.ts';
+import { restartsElsewhere, requestedStateOf } from '../states/haResourceStates.ts';
 import { nameText } from '../text/labels.ts';
 import type { AlarmGuest } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -69,7 +69,7 @@ export function lostGuests({ source, entry }: AlarmContext, names: readonly stri
 /** Returns the name of a resource, with its actual or requested state if that keeps HA from starting it. */
 function nameWithBlockingState(resource: HaResource): string {
   const name = nameText(resource.name ?? resource.sid);
-  const requested = wantedWord(resource);
+  const requested = requestedStateOf(resource);
   if (restartsElsewhere(resource) || requested === null) return name;
   return requested === 'started'
     ? recoveryMessages.withState({ name, state: nameText(resource.state ?? '') })

@@ -21,7 +21,7 @@ const firstReadMs = 10_000;
 const briefFailureMs = 10_000;
 
 /** The impact text for each last known quorum state. */
-const wasWords = {
+const lastQuorumImpacts = {
   quorate: messages.lastSeenQuorate,
   notQuorate: messages.lastSeenWithoutQuorum,
   split: messages.lastSeenPartitioned,
@@ -50,7 +50,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const shown = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
-  const common = { cost: unseenGuests(input) ?? wasWords[record.quorum.state] };
+  const common = { cost: unseenGuests(input) ?? lastQuorumImpacts[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
       ...common,

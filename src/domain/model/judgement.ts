@@ -171,9 +171,9 @@ export class Tally {
   }
 
   /** The categories with their counts, most severe first. */
-  get buckets(): readonly { readonly word: string; readonly tone: Tone; readonly count: number }[] {
+  get buckets(): readonly { readonly category: string; readonly tone: Tone; readonly count: number }[] {
     return [...this.#buckets]
-      .map(([word, { tone, count }]) => ({ word, tone, count }))
+      .map(([category, { tone, count }]) => ({ word: category, tone, count }))
       .sort((a, b) => toneRank[b.tone] - toneRank[a.tone] || b.count - a.count || (a.word < b.word ? -1 : 1));
   }
 

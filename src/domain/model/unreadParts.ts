@@ -16,12 +16,12 @@ export const requiredSections = [
 /** Returns one sentence for each section of a cluster that is missing or incomplete. */
 export function unreadParts(cluster: Cluster, parts: readonly SectionName[] = requiredSections): string[] {
   return parts.flatMap((name) => [
-    ...wordsOf(whyNotRead(name, cluster.sections[name])),
-    ...wordsOf(name === 'resources' ? whyHidden(cluster, 'guests') : null),
+    ...toList(whyNotRead(name, cluster.sections[name])),
+    ...toList(name === 'resources' ? whyHidden(cluster, 'guests') : null),
   ]);
 }
 
-function wordsOf(reason: string | null): string[] {
+function toList(reason: string | null): string[] {
   return reason === null ? [] : [reason];
 }
 

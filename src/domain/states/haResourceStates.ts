@@ -43,7 +43,7 @@ const recoveryLimitMs = 3 * 60_000;
 export function haResourceState(resource: HaResource, facts: ResourceFacts): StateView {
   if (resource.state === null) return notReportedState(haResourceStateMessages.statusNotReported());
   const sinceMs = resource.stateSinceMs === null ? null : resource.stateSinceMs + facts.clockOffsetMs;
-  const reported = resourceWord(resource.state, { node: resource.node, sinceMs, nowMs: facts.nowMs });
+  const reported = stateForName(resource.state, { node: resource.node, sinceMs, nowMs: facts.nowMs });
   // HA keeps looking for a node for minutes, even if none is eligible.
   if (facts.whyStuck != null && (resource.state === 'fence' || resource.state === 'recovery'))
     return noNodeFits(sinceMs, facts.whyStuck);
@@ -66,7 +66,7 @@ function isStartedButOff({ state }: HaResource, { nodeLost, standstill }: Resour
 
 /** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
 export function isMeantToRun(resource: HaResource): boolean {
-  return wantedWord(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze');
+  return requestedStateOf(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze');
 }
 
 function stoppedWithNode(mode: ShutdownMode): StateView {
@@ -105,7 +105,7 @@ export function startedButOff(sinceMs: number | null, nowMs: number): StateView 
 export function crmState(resource: HaResource, facts: Pick<ResourceFacts, 'nowMs'>): StateView {
   return resource.crmState === null
     ? notReportedState(haResourceStateMessages.unknownToManager())
-    : resourceWord(resource.crmState, { node: resource.node, sinceMs: null, nowMs: facts.nowMs });
+    : stateForName(resource.crmState, { node: resource.node, sinceMs: null, nowMs: facts.nowMs });
 }
 
 function noNodeFits(
@@ -122,7 +122,7 @@ function noNodeFits(
   );
 }
 
-interface WordFacts {
+interface StateNameContext {
   readonly node: string | null;
   readonly sinceMs: number | null;
   readonly nowMs: number;
@@ -136,14 +136,14 @@ const started = stateView(
 );
 
 /** Returns the state for an HA state name without further context, such as one from the event history. */
-export function resourceWordState(word: string, node: string | null): StateView {
-  return resourceWord(word, { node, sinceMs: null, nowMs: 0 });
+export function resourceStateByName(stateName: string, node: string | null): StateView {
+  return stateForName(stateName, { node, sinceMs: null, nowMs: 0 });
 }
 
-function resourceWord(word: string, facts: WordFacts): StateView {
+function stateForName(stateName: string, facts: StateNameContext): StateView {
   const messages = haResourceStateMessages;
   const { node, sinceMs, nowMs } = facts;
-  switch (word) {
+  switch (stateName) {
     case 'started':
       return started;
     case 'request_start':
@@ -245,7 +245,7 @@ function resourceWord(word: string, facts: WordFacts): StateView {
         stateMessages.armHa(),
       );
     default:
-      return unlistedState(word);
+      return unlistedState(stateName);
   }
 }
 
@@ -255,14 +255,14 @@ export function isResourceTimed(resource: HaResource, facts: ResourceFacts): boo
 }
 
 /** Returns the requested state of a resource, or `null` if it was not reported. `enabled` is an alias of `started`. */
-export function wantedWord(resource: HaResource): string | null {
+export function requestedStateOf(resource: HaResource): string | null {
   return resource.requestState === 'enabled' ? 'started' : resource.requestState;
 }
 
 /** Whether HA will restart the resource on another node when its node is fenced, judging by its state alone. */
 export function restartsElsewhere(resource: HaResource): boolean {
   return (
-    wantedWord(resource) === 'started' &&
+    requestedStateOf(resource) === 'started' &&
     !['error', 'freeze', 'ignore', 'ignored', 'disabled', 'not found', 'deleting'].includes(
       resource.state ?? '',
     )
@@ -279,7 +279,7 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
 
 /** Whether the actual state differs from the requested one; `null` if either was not reported. */
 export function differsFromRequested(resource: HaResource): boolean | null {
-  const requested = wantedWord(resource);
+  const requested = requestedStateOf(resource);
   if (requested === null || resource.state === null) return null;
   return !(fulfils[requested] ?? [requested]).includes(resource.state);
 }

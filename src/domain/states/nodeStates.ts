@@ -112,7 +112,7 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
 }
 
 /** Returns the label for a node's row. For an offline node it omits the details that the node's alarm shows. */
-export function bareNodeWord(node: ClusterNode, { label, shortLabel, tone }: StateView): string {
+export function nodeRowLabel(node: ClusterNode, { label, shortLabel, tone }: StateView): string {
   return tone === 'fail' && isNodeLost(node) === true ? shortLabel : label;
 }
 

@@ -92,7 +92,7 @@ export function groupState({ restricted }: HaGroup, movedToRule: boolean): State
 }
 
 /** Describes the constraint of a rule: "Keep separate", "Prefer pve1, then pve2", "Never on pve4". */
-export function ruleWords(rule: HaRule): string {
+export function describeRule(rule: HaRule): string {
   if (rule.kind === 'resourceAffinity') {
     if (rule.affinity === 'unknown') return rawType(rule);
     return rule.affinity === 'negative' ? messages.keepSeparate() : messages.keepTogether();
@@ -103,7 +103,7 @@ export function ruleWords(rule: HaRule): string {
 }
 
 /** Describes the constraint of a group: "Only on pve1", "Prefer pve1, then pve2". */
-export function groupWords({ restricted, nodes }: HaGroup): string {
+export function describeGroup({ restricted, nodes }: HaGroup): string {
   return describePreferredNodes(restricted, formatNodePriorities(nodes));
 }
 

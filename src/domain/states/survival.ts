@@ -74,7 +74,7 @@ export function evaluateFailureTolerance(predictions: readonly WhatIf[], gaps: r
     const left = foreseen.resources.filter(
       ({ fate }) => fate === 'fails' || fate === 'down' || fate === 'stuck',
     );
-    const stranded = left.slice(0, strandedShown).map(strandedWords);
+    const stranded = left.slice(0, strandedShown).map(describeResource);
     return left.length === 0 ? [] : [{ node, stuck: left.length, failing, stranded }];
   });
   const [worst] = [...losses].sort(
@@ -86,7 +86,7 @@ export function evaluateFailureTolerance(predictions: readonly WhatIf[], gaps: r
   );
   if (isDisarmed && worst?.stuck !== null) return disarmed;
   if (worst !== undefined) {
-    const label = messages.notTolerated.message({ failures: firstItems(losses.map(lossWords)) });
+    const label = messages.notTolerated.message({ failures: firstItems(losses.map(describeImpact)) });
     const state = stateView(
       label,
       'warn',
@@ -147,11 +147,11 @@ function shortOfMemoryState(tight: readonly { readonly without: string; readonly
 }
 
 /** Names a resource that would stay down, followed by the reason. */
-function strandedWords({ sid, name, why }: ResourceOutcome): string {
+function describeResource({ sid, name, why }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${why === null ? '' : `: ${why}`}`, 200);
 }
 
-function lossWords({ node, stuck, failing }: Loss): string {
+function describeImpact({ node, stuck, failing }: Loss): string {
   if (stuck === null) return messages.losesQuorum({ node });
   const count = stuck - failing;
   if (count === 0) return messages.cannotStart({ node, count: failing });

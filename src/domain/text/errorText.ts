@@ -41,7 +41,7 @@ export interface ErrorText {
 
 type ConnectionAction = Extract<PageAction, { readonly kind: 'connection' }>['verb'];
 
-interface Words {
+interface ErrorTemplate {
   readonly what: string;
   readonly why: string | null;
   readonly next: string;
@@ -52,9 +52,9 @@ interface Words {
 
 /** Describes an error for notifications, banners and tooltips. */
 export function explainFleetError(error: FleetError, context: ErrorContext): ErrorText {
-  const words = wordsOf(error, context);
+  const template = templateFor(error, context);
   const owner = plainText(context.clusterName ?? context.connectionName, 60);
-  const endpoint = words.atEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
+  const endpoint = template.atEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
   // A connection that has no name yet is named after its host, which must not appear twice.
   const isOwnerTheHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
   const who = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
@@ -62,7 +62,7 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   const buttons: ActionButton[] =
     connectionId === undefined
       ? []
-      : words.actions.map(([label, verb]) => ({
+      : template.actions.map(([label, verb]) => ({
           label,
           action: {
             kind: 'connection',
@@ -74,9 +74,9 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   if (buttons.length < 2) buttons.push({ label: messages.detailsButton(), action: { kind: 'openLog' } });
   return {
     who,
-    what: words.what,
-    why: words.why,
-    next: words.next,
+    what: template.what,
+    why: template.why,
+    next: template.next,
     buttons: buttons.slice(0, 2),
   };
 }
@@ -92,14 +92,14 @@ export function errorSentence(error: FleetError, context: ErrorContext): string 
   return [`${who}: ${what}`, why, next].filter((part) => part !== null).join(' ');
 }
 
-function wordsOf(error: FleetError, context: ErrorContext): Words {
+function templateFor(error: FleetError, context: ErrorContext): ErrorTemplate {
   const isCluster = context.clusterName !== undefined;
-  const words = textByCode[error.code](error, context, isCluster);
-  if (!isCluster || context.hasServer !== true) return words;
-  return { ...words, next: nextAtServer[error.code] ?? words.next, actions: [testAction] };
+  const template = textByCode[error.code](error, context, isCluster);
+  if (!isCluster || context.hasServer !== true) return template;
+  return { ...template, next: nextAtServer[error.code] ?? template.next, actions: [testAction] };
 }
 
-type Wording = (error: FleetError, context: ErrorContext, isCluster: boolean) => Words;
+type TemplateFactory = (error: FleetError, context: ErrorContext, isCluster: boolean) => ErrorTemplate;
 
 const testAction = [messages.testConnectionButton(), 'test'] as const;
 const editAction = [messages.editButton(), 'edit'] as const;
@@ -118,7 +118,7 @@ const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
   unauthorized: messages.updateTokenOnAggregator(),
 };
 
-const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
+const textByCode: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   timeout: (error, context) => ({
     what: messages.timeout({ server: serverName(error) }),
     why: null,

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { putWords } from '../messages.ts';
+import { setInputBoxText } from '../messages.ts';
 
 /** Building blocks for multi-step wizards that use quick picks and input boxes. */
 
@@ -67,7 +67,7 @@ export interface TextQuestion {
 /** Shows an input box step. */
 export function showInputStep(position: StepPosition, question: TextQuestion): Promise<StepAnswer<string>> {
   const box = vscode.window.createInputBox();
-  putWords(box, { title: position.title, prompt: question.prompt });
+  setInputBoxText(box, { title: position.title, prompt: question.prompt });
   box.step = position.step;
   box.totalSteps = position.totalSteps;
   box.placeholder = question.placeholder ?? '';
@@ -88,13 +88,13 @@ export function showInputStep(position: StepPosition, question: TextQuestion): P
       if (text === '' && whyCleared !== null) return;
       whyCleared = question.clears?.(text.trim()) ?? null;
       if (whyCleared !== null) box.value = '';
-      putWords(box, { validationMessage: whyCleared ?? '' });
+      setInputBoxText(box, { validationMessage: whyCleared ?? '' });
     });
     box.onDidAccept(() => {
       const value = box.value.trim();
       const fault = question.check(value);
       if (fault === null) answer({ value });
-      else putWords(box, { validationMessage: fault });
+      else setInputBoxText(box, { validationMessage: fault });
     });
     box.onDidHide(() => answer('cancelled'));
     box.show();

@@ -121,9 +121,9 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent)
   const page = session.view();
   const lens = (title: string, command: string, tooltip: string): vscode.CodeLens =>
     new vscode.CodeLens(at, { title, command, tooltip, arguments: [uri] });
-  const planWord = session.plan === null ? intentCommandMessages.plan() : intentCommandMessages.planAgain();
+  const planLabel = session.plan === null ? intentCommandMessages.plan() : intentCommandMessages.planAgain();
   const lenses = [
-    lens(`$(checklist) ${planWord}`, 'proxbox.intent.plan', intentCommandMessages.planTooltip()),
+    lens(`$(checklist) ${planLabel}`, 'proxbox.intent.plan', intentCommandMessages.planTooltip()),
   ];
   if (page.run !== null) {
     lenses.push(

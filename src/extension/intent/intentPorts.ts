@@ -11,7 +11,7 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
   const active = registry.active.get(connectionId);
   if (active === undefined) return null;
   const { intent, setting } = active;
-  const worded = async <T>(pending: Promise<T>): Promise<T> => {
+  const translateErrors = async <T>(pending: Promise<T>): Promise<T> => {
     try {
       return await pending;
     } catch (error) {
@@ -23,11 +23,11 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
   };
   const newest = new Map<string, string>();
   return {
-    plan: (cluster, diffs) => worded(intent.plan(cluster, diffs)),
-    apply: (cluster, request) => worded(intent.apply(cluster, request)),
-    operate: (cluster, request) => worded(intent.operate(cluster, request)),
-    run: (runUuid) => worded(intent.run(runUuid)),
-    cancelRun: (runUuid) => worded(intent.cancelRun(runUuid)),
+    plan: (cluster, diffs) => translateErrors(intent.plan(cluster, diffs)),
+    apply: (cluster, request) => translateErrors(intent.apply(cluster, request)),
+    operate: (cluster, request) => translateErrors(intent.operate(cluster, request)),
+    run: (runUuid) => translateErrors(intent.run(runUuid)),
+    cancelRun: (runUuid) => translateErrors(intent.cancelRun(runUuid)),
     followRun: (runUuid, { onRun, onItem, onEnd }) =>
       intent.followRun(runUuid, newest.get(runUuid) ?? '', {
         onRun,

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showModal, putWords } from '../messages.ts';
+import { showModal, setInputBoxText } from '../messages.ts';
 
 /**
  * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never
@@ -19,7 +19,7 @@ async function confirmedModally(confirmation: Extract<Confirmation, { kind: 'mod
 function confirmedByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
   const { title, prompt, expected, mistake } = confirmation;
   const box = vscode.window.createInputBox();
-  putWords(box, { title, prompt });
+  setInputBoxText(box, { title, prompt });
   box.ignoreFocusOut = true;
   return new Promise((resolve) => {
     const answer = (value: boolean): void => {
@@ -27,13 +27,13 @@ function confirmedByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }
       box.dispose();
     };
     box.onDidChangeValue(() => {
-      putWords(box, { validationMessage: '' });
+      setInputBoxText(box, { validationMessage: '' });
     });
     box.onDidAccept(() => {
       if (box.value.trim() === expected) answer(true);
       // The error replaces the prompt, so it must repeat what to type.
       else
-        putWords(box, {
+        setInputBoxText(box, {
           validationMessage: extensionMessages.typedConfirmationMismatch({ mistake, expected }),
         });
     });

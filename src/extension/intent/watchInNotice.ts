@@ -16,7 +16,7 @@ export interface WatchedWork {
   /** Returns the current Proxmox task, if known. */
   readonly task: () => TaskAddress | null;
   readonly progress: {
-    readonly read: () => { readonly words: string; readonly share: number };
+    readonly read: () => { readonly message: string; readonly share: number };
     readonly onDidChange: Event<void>;
     /** Omitted if the task cannot be canceled. */
     readonly cancel?: () => void;
@@ -40,7 +40,7 @@ export function watchWithProgress(title: string, work: WatchedWork): Promise<'en
           let reported = 0;
           const read = (): void => {
             const now = progress.read();
-            report(now.words, Math.max(0, now.share - reported));
+            report(now.message, Math.max(0, now.share - reported));
             reported = Math.max(reported, now.share);
           };
           const changes = progress.onDidChange(read);

@@ -12,7 +12,7 @@ export function rowUri(rowId: string, letter: BadgeLetter, tone: Tone): vscode.U
   return vscode.Uri.from({ scheme, path: `/${encodeURIComponent(rowId)}`, query: `${letter}${tone}` });
 }
 
-const edgeWords: Readonly<Record<BadgeLetter, string>> = {
+const badgeTooltips: Readonly<Record<BadgeLetter, string>> = {
   E: extensionMessages.badgeCritical(),
   W: extensionMessages.badgeWarning(),
   S: extensionMessages.badgeStale(),
@@ -28,11 +28,11 @@ export function registerRowDecorations(): vscode.Disposable {
       const tone = tones.find((candidate) => candidate === uri.query.slice(1));
       if (!isBadgeLetter(letter)) return undefined;
       const color = tone === 'fail' ? new vscode.ThemeColor('list.errorForeground') : undefined;
-      return { badge: letter, tooltip: edgeWords[letter], ...(color === undefined ? {} : { color }) };
+      return { badge: letter, tooltip: badgeTooltips[letter], ...(color === undefined ? {} : { color }) };
     },
   });
 }
 
 function isBadgeLetter(text: string): text is BadgeLetter {
-  return Object.hasOwn(edgeWords, text);
+  return Object.hasOwn(badgeTooltips, text);
 }

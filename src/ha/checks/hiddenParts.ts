@@ -21,7 +21,7 @@ export function isOnObject({ path }: MissingRight): boolean {
 }
 
 /** Returns a sentence that names a missing privilege and the data that it hides. */
-export function missingRightWords(right: MissingRight): string {
+export function describeMissingPrivilege(right: MissingRight): string {
   const { part, extent, privilege, path } = right;
   const params = { part: partLabels[part](), privilege, path };
   if (isOnObject(right)) return missingDataMessages.objectHidden(params);
@@ -44,5 +44,5 @@ export function missingRightFor(
  */
 export function whyHidden(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
   const right = missingRightFor(cluster, part);
-  return right === null ? null : missingRightWords(right);
+  return right === null ? null : describeMissingPrivilege(right);
 }

@@ -1,4 +1,4 @@
-import { flag, integer, type Rules, text, words } from '../parameters.ts';
+import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest, pathNode } from '../routes/route.ts';
 import { forBothTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';
@@ -11,7 +11,7 @@ const vncRules: Rules = {
   width: integer(16, 4096),
 };
 const shellRules: Rules = {
-  cmd: words('ceph_install', 'login', 'upgrade'),
+  cmd: allowedValues('ceph_install', 'login', 'upgrade'),
   'cmd-opts': text(),
 };
 
@@ -29,7 +29,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
         ...console,
         template: `${template}/termproxy`,
         privileges,
-        rules: type === 'qemu' ? { serial: words('serial0', 'serial1', 'serial2', 'serial3') } : {},
+        rules: type === 'qemu' ? { serial: allowedValues('serial0', 'serial1', 'serial2', 'serial3') } : {},
         handle: (context) => openGuest(context, 'terminal'),
       },
       {

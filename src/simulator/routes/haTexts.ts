@@ -15,7 +15,7 @@ export function localTimeText(seconds: number, utcOffsetMinutes: number): string
 }
 
 /** Classifies a status file by its age: dead after 30s, or clock drift if it is in the future. */
-function ageWord(
+function ageStatus(
   view: ClusterView,
   seconds: number,
 ): 'active' | 'old timestamp - dead?' | 'detected time drift!' {
@@ -26,14 +26,14 @@ function ageWord(
 }
 
 export function isMasterActive(view: ClusterView, manager: ManagerStatus | null): boolean {
-  return manager !== null && ageWord(view, manager.timestamp) === 'active';
+  return manager !== null && ageStatus(view, manager.timestamp) === 'active';
 }
 
 /** Text of the master row. */
 export function masterText(view: ClusterView, manager: ManagerStatus): string {
-  let word: string = ageWord(view, manager.timestamp);
-  if (word !== 'active' && view.quorate && view.store.resources.size === 0) word = 'idle';
-  let text = `${manager.master_node} (${word}, ${localTimeText(manager.timestamp, view.cluster.utcOffsetMinutes)})`;
+  let status: string = ageStatus(view, manager.timestamp);
+  if (status !== 'active' && view.quorate && view.store.resources.size === 0) status = 'idle';
+  let text = `${manager.master_node} (${status}, ${localTimeText(manager.timestamp, view.cluster.utcOffsetMinutes)})`;
   if (manager.disarm !== undefined)
     text += ` - ${manager.disarm.state}, resource mode: ${manager.disarm.mode}`;
   if (view.cluster.scheduler !== 'basic') text += ` - ${view.cluster.scheduler} load CRS`;
@@ -42,14 +42,14 @@ export function masterText(view: ClusterView, manager: ManagerStatus): string {
 
 /** Text of a local resource manager's row. */
 export function lrmText(view: ClusterView, node: string, lrm: LrmStatus): string {
-  const age = ageWord(view, lrm.timestamp);
-  const parts = [lrmWord(view, node, lrm, age)];
-  if (view.cluster.release.fencingRow) parts.push(watchdogWord(lrm, age));
+  const age = ageStatus(view, lrm.timestamp);
+  const parts = [lrmState(view, node, lrm, age)];
+  if (view.cluster.release.fencingRow) parts.push(watchdogState(lrm, age));
   parts.push(localTimeText(lrm.timestamp, view.cluster.utcOffsetMinutes));
   return `${node} (${parts.join(', ')})`;
 }
 
-function lrmWord(view: ClusterView, node: string, lrm: LrmStatus, age: string): string {
+function lrmState(view: ClusterView, node: string, lrm: LrmStatus, age: string): string {
   if (age !== 'active') {
     return lrm.mode === 'maintenance' || lrm.mode === 'disarm' ? `${lrm.mode} mode` : age;
   }
@@ -66,7 +66,7 @@ function hasActiveService(view: ClusterView, node: string): boolean {
   return false;
 }
 
-function watchdogWord(lrm: LrmStatus, age: string): string {
+function watchdogState(lrm: LrmStatus, age: string): string {
   if (lrm.mode === 'disarm') return 'watchdog released';
   if (age === 'active' && (lrm.state === 'active' || lrm.state === 'maintenance')) return 'watchdog active';
   return 'watchdog standby';

@@ -1,25 +1,25 @@
-import { flag, integer, type Rules, text, words } from '../parameters.ts';
+import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
 
 const none: Rules = {};
 const series: Rules = {
-  timeframe: { ...words('hour', 'day', 'week', 'month', 'year'), required: true },
-  cf: words('AVERAGE', 'MAX'),
+  timeframe: { ...allowedValues('hour', 'day', 'week', 'month', 'year'), required: true },
+  cf: allowedValues('AVERAGE', 'MAX'),
 };
 
 /** The query parameters of each path, from the API schema. Unlisted paths take none. */
 const byTemplate: Readonly<Record<string, Rules>> = {
   '/access/permissions': { path: text(), userid: text() },
   '/cluster/config/join': { node: text() },
-  '/cluster/ha/resources': { type: words('ct', 'vm') },
-  '/cluster/ha/rules': { resource: text(), type: words('node-affinity', 'resource-affinity') },
+  '/cluster/ha/resources': { type: allowedValues('ct', 'vm') },
+  '/cluster/ha/rules': { resource: text(), type: allowedValues('node-affinity', 'resource-affinity') },
   '/cluster/log': { max: integer(1) },
   '/cluster/nextid': { vmid: integer(100, 999_999_999) },
-  '/cluster/resources': { type: words('vm', 'storage', 'node', 'sdn') },
-  '/pools': { poolid: text(), type: words('qemu', 'lxc', 'storage') },
-  '/pools/{poolid}': { type: words('qemu', 'lxc', 'storage') },
+  '/cluster/resources': { type: allowedValues('vm', 'storage', 'node', 'sdn') },
+  '/pools': { poolid: text(), type: allowedValues('qemu', 'lxc', 'storage') },
+  '/pools/{poolid}': { type: allowedValues('qemu', 'lxc', 'storage') },
   '/storage': { type: text() },
   '/nodes/{node}/network': {
-    type: words(
+    type: allowedValues(
       'bridge',
       'bond',
       'eth',
@@ -45,7 +45,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
     errors: flag,
     limit: integer(0),
     since: integer(),
-    source: words('archive', 'active', 'all'),
+    source: allowedValues('archive', 'active', 'all'),
     start: integer(0),
     statusfilter: text(),
     typefilter: text(),
@@ -57,7 +57,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/nodes/{node}/qemu': { full: flag },
   '/nodes/{node}/guest/config': { current: flag, snapshot: text() },
   '/nodes/{node}/guest/feature': {
-    feature: { ...words('snapshot', 'clone', 'copy'), required: true },
+    feature: { ...allowedValues('snapshot', 'clone', 'copy'), required: true },
     snapname: text({ maxLength: 40 }),
   },
   '/nodes/{node}/guest/migrate': { target: text() },

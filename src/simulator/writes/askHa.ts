@@ -1,13 +1,13 @@
 import { moveEffects } from '../world/ha/moveEffects.ts';
 import { type GuestWorld, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
-import { type WriteContext, word } from './writeContext.ts';
+import { type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 /** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
 export function requestHaStart(context: WriteContext, guest: GuestWorld): string {
   return request(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
-    task.log.push(`Requesting HA start for ${word(guest.type)} ${guest.vmid}`);
+    task.log.push(`Requesting HA start for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
     needNoError(context, task, guest, `set ${sid} --state started`);
     context.live.behaviour.setHaResource(sid, { state: 'started' }, nowMs);
   });
@@ -20,7 +20,7 @@ export function requestHaStart(context: WriteContext, guest: GuestWorld): string
 export function requestHaStop(context: WriteContext, guest: GuestWorld, timeoutS: number): string {
   return request(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
-    task.log.push(`Requesting HA stop for ${word(guest.type)} ${guest.vmid}`);
+    task.log.push(`Requesting HA stop for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
     needNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
     context.live.behaviour.queueHaStop(sid, timeoutS);
   });
@@ -31,7 +31,7 @@ export function requestHaMove(context: WriteContext, guest: GuestWorld, target: 
   return request(context, guest, 'hamigrate', (task) => {
     const sid = sidOf(guest);
     const command = `migrate ${sid} ${target}`;
-    task.log.push(`Requesting HA migration for ${word(guest.type)} ${guest.vmid} to node ${target}`);
+    task.log.push(`Requesting HA migration for ${guestTypeLabel(guest.type)} ${guest.vmid} to node ${target}`);
     needNoError(context, task, guest, command);
     const { blocking } = moveEffects(context.view.cluster.store, sid, target);
     if (blocking.length > 0) {

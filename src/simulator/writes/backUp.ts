@@ -1,4 +1,4 @@
-import { flag, integer, type Rules, text, words } from '../parameters.ts';
+import { flag, integer, type Rules, text, allowedValues } from '../parameters.ts';
 import { parameterError } from '../pveError.ts';
 import { requestStateOf } from '../routes/haTexts.ts';
 import { storeBackup } from '../world/backups.ts';
@@ -11,7 +11,7 @@ import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
-import { requirePrivileges, type WriteContext, type WriteRoute, word } from './writeContext.ts';
+import { requirePrivileges, type WriteContext, type WriteRoute, guestTypeLabel } from './writeContext.ts';
 
 const gib = 1024 ** 3;
 const progressLines = 9;
@@ -23,16 +23,16 @@ const defaultMaxProtected = 5;
 const rules: Rules = {
   all: flag,
   bwlimit: integer(0),
-  compress: words('0', '1', 'gzip', 'lzo', 'zstd'),
+  compress: allowedValues('0', '1', 'gzip', 'lzo', 'zstd'),
   exclude: text(),
   fleecing: text(),
   ionice: integer(0, 8),
   lockwait: integer(0),
-  mailnotification: words('always', 'failure'),
+  mailnotification: allowedValues('always', 'failure'),
   mailto: text(),
-  mode: words('snapshot', 'suspend', 'stop'),
+  mode: allowedValues('snapshot', 'suspend', 'stop'),
   'notes-template': text({ maxLength: 1024 }),
-  'notification-mode': words('auto', 'legacy-sendmail', 'notification-system'),
+  'notification-mode': allowedValues('auto', 'legacy-sendmail', 'notification-system'),
   pool: text(),
   protected: flag,
   'prune-backups': text(),
@@ -224,7 +224,7 @@ class GuestBackup {
     this.#checkLimits(guest);
     task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`);
     task.log.push(`INFO: Backup started at ${logStamp(nowMs)}`);
-    if (guest.lock !== null) throw new Error(`${word(guest.type)} is locked (${guest.lock})`);
+    if (guest.lock !== null) throw new Error(`${guestTypeLabel(guest.type)} is locked (${guest.lock})`);
     guest.lock = 'backup';
     this.#held = guest;
     this.#beganMs = nowMs;

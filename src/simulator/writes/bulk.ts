@@ -7,7 +7,7 @@ import { nodeName } from './formats.ts';
 import { migrateGuest } from './migrateGuest.ts';
 import { pause } from './pauseGuest.ts';
 import { power } from './power.ts';
-import { requirePrivileges, type WriteContext, type WriteRoute, word } from './writeContext.ts';
+import { requirePrivileges, type WriteContext, type WriteRoute, guestTypeLabel } from './writeContext.ts';
 
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
@@ -136,7 +136,7 @@ function beginOne(
 ): string | null {
   const { params, view } = context;
   const { vmid, type } = guest;
-  const name = `${word(type)} ${vmid}`;
+  const name = `${guestTypeLabel(type)} ${vmid}`;
   const runs = guest.startedAtMs !== null;
   const own = (given: Params): WriteContext => ({
     ...context,
@@ -189,7 +189,7 @@ function moveOne(
   task: Task,
 ): string | null {
   const { target = '' } = params;
-  const name = `${word(guest.type)} ${guest.vmid}`;
+  const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (view.nodeOf(guest) === target) {
     warn(task, `${name} already on ${target}, skipping.`);
     return null;

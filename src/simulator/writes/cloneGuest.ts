@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, required, text, vmidRule, words } from '../parameters.ts';
+import { flag, integer, number, type Rules, required, text, vmidRule, allowedValues } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestBirth.ts';
@@ -21,7 +21,7 @@ import {
   requireQuorum,
   requireUnlocked,
   type WriteContext,
-  word,
+  guestTypeLabel,
 } from './writeContext.ts';
 
 const gib = 1024 ** 3;
@@ -36,7 +36,7 @@ const common: Rules = {
   target: nodeName,
 };
 const rules: Readonly<Record<GuestType, Rules>> = {
-  qemu: { ...common, bwlimit: integer(0), name, format: words('raw', 'qcow2', 'vmdk') },
+  qemu: { ...common, bwlimit: integer(0), name, format: allowedValues('raw', 'qcow2', 'vmdk') },
   lxc: { ...common, bwlimit: number(0), hostname: name },
 };
 
@@ -168,7 +168,7 @@ function checkClone(context: WriteContext): ClonePlan {
     if (target !== node && !onStorage.shared)
       throw new PveError(
         500,
-        `can't clone ${word(type)} to node '${target}' (${word(type)} uses local storage)\n`,
+        `can't clone ${guestTypeLabel(type)} to node '${target}' (${guestTypeLabel(type)} uses local storage)\n`,
       );
     if (!full && !source.template)
       throw new PveError(

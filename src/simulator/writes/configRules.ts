@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, text, words } from '../parameters.ts';
+import { flag, integer, number, type Rules, text, allowedValues } from '../parameters.ts';
 import type { GuestType } from '../world/guestType.ts';
 import {
   efidisk,
@@ -24,7 +24,7 @@ import {
   urlEncoded,
 } from './formats.ts';
 
-const lockWords = 'backup clone create migrate rollback snapshot snapshot-delete suspending suspended'.split(
+const lockNames = 'backup clone create migrate rollback snapshot snapshot-delete suspending suspended'.split(
   ' ',
 );
 const cpuUnits = integer(1, 262_144);
@@ -37,18 +37,18 @@ export const qemuConfigRules: Rules = {
   agent: text(),
   'allow-ksm': flag,
   'amd-sev': text(),
-  arch: words('x86_64', 'aarch64'),
+  arch: allowedValues('x86_64', 'aarch64'),
   args: text(),
   audio0: text(),
   autostart: flag,
   balloon: integer(0),
-  bios: words('seabios', 'ovmf'),
+  bios: allowedValues('seabios', 'ovmf'),
   boot: text(),
   bootdisk: text({ pattern: /^(?:ide|sata|scsi|virtio)\d+$/ }),
   cdrom: text(),
   cicustom: ciCustom,
   cipassword: text(),
-  citype: words('configdrive2', 'nocloud', 'opennebula'),
+  citype: allowedValues('configdrive2', 'nocloud', 'opennebula'),
   ciupgrade: flag,
   ciuser: text(),
   cores: integer(1),
@@ -61,7 +61,7 @@ export const qemuConfigRules: Rules = {
   hookscript: text(),
   'hostpci[n]': text(),
   hotplug: text(),
-  hugepages: words('any', '2', '1024'),
+  hugepages: allowedValues('any', '2', '1024'),
   'ide[n]': ide,
   'intel-tdx': text(),
   'ipconfig[n]': ipConfig,
@@ -70,7 +70,7 @@ export const qemuConfigRules: Rules = {
   keyboard: text(),
   kvm: flag,
   localtime: flag,
-  lock: words(...lockWords),
+  lock: allowedValues(...lockNames),
   machine: text(),
   memory: qemuMemory,
   migrate_downtime: number(0),
@@ -81,7 +81,7 @@ export const qemuConfigRules: Rules = {
   numa: flag,
   'numa[n]': text(),
   onboot: flag,
-  ostype: words(
+  ostype: allowedValues(
     'other',
     'wxp',
     'w2k',
@@ -102,7 +102,7 @@ export const qemuConfigRules: Rules = {
   rng0: text(),
   'sata[n]': sata,
   'scsi[n]': scsi,
-  scsihw: words('lsi', 'lsi53c810', 'virtio-scsi-pci', 'virtio-scsi-single', 'megasas', 'pvscsi'),
+  scsihw: allowedValues('lsi', 'lsi53c810', 'virtio-scsi-pci', 'virtio-scsi-single', 'megasas', 'pvscsi'),
   searchdomain: text(),
   'serial[n]': text({ pattern: /^(?:\/dev\/.+|socket)$/ }),
   shares: integer(0, 50_000),
@@ -131,8 +131,8 @@ export const qemuConfigRules: Rules = {
 
 /** What a container's configuration may hold (API schema of `/nodes/{node}/lxc`). */
 export const lxcConfigRules: Rules = {
-  arch: words('amd64', 'i386', 'arm64', 'armhf', 'riscv32', 'riscv64'),
-  cmode: words('shell', 'console', 'tty'),
+  arch: allowedValues('amd64', 'i386', 'arm64', 'armhf', 'riscv32', 'riscv64'),
+  cmode: allowedValues('shell', 'console', 'tty'),
   console: flag,
   cores: integer(1, 8192),
   cpulimit: number(0, 8192),
@@ -145,7 +145,7 @@ export const lxcConfigRules: Rules = {
   features: text(),
   hookscript: text(),
   hostname: { ...name, maxLength: 255 },
-  lock: words(
+  lock: allowedValues(
     'backup',
     'create',
     'destroyed',
@@ -162,7 +162,7 @@ export const lxcConfigRules: Rules = {
   nameserver: ipList,
   'net[n]': lxcNet,
   onboot: flag,
-  ostype: words(
+  ostype: allowedValues(
     'debian',
     'devuan',
     'ubuntu',

@@ -8,7 +8,7 @@ import type { GuestType } from '../world/guestType.ts';
 import { type GuestWorld, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { removeFromHa } from './haSections.ts';
-import { forBothTypes, requireUnlocked, type WriteContext, word } from './writeContext.ts';
+import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 const rules: Readonly<Record<GuestType, Rules>> = {
   qemu: { purge: flag, 'destroy-unreferenced-disks': flag, skiplock: flag },
@@ -80,7 +80,7 @@ function requireStillThere(context: WriteContext, guest: GuestWorld, task: Task)
 /** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
 function checkRemovable(context: WriteContext, guest: GuestWorld, inTask: boolean): void {
   const { params, view } = context;
-  const name = `${word(guest.type)} ${guest.vmid}`;
+  const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.protected) throw new PveError(500, `can't remove ${name} - protection mode enabled\n`);
   // A container's lock fails the call; a VM's lock fails only the task.
   if (guest.type === 'lxc' || inTask) requireUnlocked(context, guest);
@@ -118,7 +118,7 @@ function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: stri
     volumes.free(volume);
     task.log.push(`successfully removed '${volume.volid}'`);
   }
-  task.log.push(`destroy ${word(guest.type)} ${guest.vmid}: ${node}`);
+  task.log.push(`destroy ${guestTypeLabel(guest.type)} ${guest.vmid}: ${node}`);
   guest.config.clear();
   guest.pending.clear();
   guest.lock = 'destroyed';
@@ -130,7 +130,7 @@ function waitingValues({ pending }: GuestWorld): Map<string, string> {
 }
 
 function purge({ view }: WriteContext, guest: GuestWorld, task: Task): void {
-  const name = `${word(guest.type)} ${guest.vmid}`;
+  const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   task.log.push(`purging ${name} from related configurations..`);
   const sid = sidOf(guest);
   if (!view.cluster.store.resources.has(sid)) return;

@@ -8,7 +8,7 @@ import {
   type Rules,
   required,
   text,
-  words,
+  allowedValues,
 } from '../parameters.ts';
 
 /*
@@ -61,7 +61,7 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: Names = {
   });
 }
 
-const imageFormat = words('raw', 'qcow', 'qed', 'qcow2', 'vmdk', 'cloop', 'cow');
+const imageFormat = allowedValues('raw', 'qcow', 'qed', 'qcow2', 'vmdk', 'cloop', 'cow');
 const size = text({
   format: (value) =>
     /^\d+(?:\.\d+)?(?:[KMGT](?:iB)?)?$/.test(value)
@@ -84,21 +84,21 @@ const throttle: Rules = Object.fromEntries(
 );
 const drive: Rules = {
   file: required(text()),
-  aio: words('native', 'threads', 'io_uring'),
+  aio: allowedValues('native', 'threads', 'io_uring'),
   backup: flag,
-  cache: words('none', 'writethrough', 'writeback', 'unsafe', 'directsync'),
+  cache: allowedValues('none', 'writethrough', 'writeback', 'unsafe', 'directsync'),
   detect_zeroes: flag,
-  discard: words('ignore', 'on'),
+  discard: allowedValues('ignore', 'on'),
   format: imageFormat,
   'import-from': text(),
-  media: words('cdrom', 'disk'),
+  media: allowedValues('cdrom', 'disk'),
   replicate: flag,
-  rerror: words('ignore', 'report', 'stop'),
+  rerror: allowedValues('ignore', 'report', 'stop'),
   serial: encoded(60),
   shared: flag,
   size,
   snapshot: flag,
-  werror: words('enospc', 'ignore', 'report', 'stop'),
+  werror: allowedValues('enospc', 'ignore', 'report', 'stop'),
   ...throttle,
 };
 const wwn = text({ pattern: /^0x[0-9a-fA-F]{16}/ });
@@ -125,13 +125,13 @@ const state: Rules = { file: required(text()), format: imageFormat, 'import-from
 export const efidisk = optionsRule(
   {
     ...state,
-    efitype: words('2m', '4m'),
-    'ms-cert': words('2011', '2023', '2023w', '2023k'),
+    efitype: allowedValues('2m', '4m'),
+    'ms-cert': allowedValues('2011', '2023', '2023w', '2023k'),
     'pre-enrolled-keys': flag,
   },
   driveNames,
 );
-export const tpmstate = optionsRule({ ...state, version: words('v1.2', 'v2.0') }, driveNames);
+export const tpmstate = optionsRule({ ...state, version: allowedValues('v1.2', 'v2.0') }, driveNames);
 
 const path = text({
   format: (value) =>
@@ -169,7 +169,7 @@ const tag = integer(1, 4094);
 /** A VM's NIC: `virtio=MAC,bridge=…` or `model=virtio,…`. */
 export const qemuNet = optionsRule(
   {
-    model: required(words(...models)),
+    model: required(allowedValues(...models)),
     bridge,
     firewall: flag,
     link_down: flag,
@@ -215,7 +215,7 @@ export const lxcNet = optionsRule({
   rate: number(),
   tag,
   trunks: text({ pattern: /^\d+(?:;\d+)*$/ }),
-  type: words('veth'),
+  type: allowedValues('veth'),
 });
 
 const anyIpConfig = optionsRule(addresses);

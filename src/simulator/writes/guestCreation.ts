@@ -10,7 +10,7 @@ import { requireConfigPrivileges } from './configPrivileges.ts';
 import { checkDisks, freeVolumes, type MadeDisks, makeDisks } from './diskWrites.ts';
 import { poolId, storageId } from './formats.ts';
 import { addToHa } from './haSections.ts';
-import { requireAllocate, requirePool, requirePrivileges, type WriteContext, word } from './writeContext.ts';
+import { requireAllocate, requirePool, requirePrivileges, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 /** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {
@@ -87,7 +87,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
               guest.lock = 'create';
             } catch (error) {
               const why = error instanceof Error ? error.message : 'unknown error';
-              throw new Error(`unable to create ${word(type)} ${vmid} - ${why}`);
+              throw new Error(`unable to create ${guestTypeLabel(type)} ${vmid} - ${why}`);
             }
           },
         },

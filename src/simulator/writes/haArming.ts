@@ -1,4 +1,4 @@
-import { required, words } from '../parameters.ts';
+import { required, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { requireHaLock } from './haSections.ts';
 import type { WriteContext, WriteRoute } from './writeContext.ts';
@@ -10,7 +10,7 @@ export const haArmingRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',
     template: '/cluster/ha/status/disarm-ha',
-    rules: { 'resource-mode': required(words('freeze', 'ignore')) },
+    rules: { 'resource-mode': required(allowedValues('freeze', 'ignore')) },
     privileges,
     handle(context) {
       needArming(context);

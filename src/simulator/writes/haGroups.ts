@@ -1,5 +1,5 @@
 import { nodesWithPriority } from '../../ha/rules/sections.ts';
-import { flag, type Params, type Rules, required, text, words } from '../parameters.ts';
+import { flag, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import type { HaGroup } from '../world/model.ts';
@@ -24,7 +24,7 @@ export const haGroupRoutes: readonly WriteRoute[] = [
       ...settings,
       group: required(text({ pattern: /^[A-Za-z][\w-]+$/ })),
       nodes: required(text()),
-      type: words('group'),
+      type: allowedValues('group'),
     },
     privileges,
     handle: createGroup,

@@ -1,4 +1,4 @@
-import { flag, integer, type Params, type Rules, required, text, words } from '../parameters.ts';
+import { flag, integer, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import { isManagedSid } from '../world/ha/isManaged.ts';
@@ -14,7 +14,7 @@ const settings: Rules = {
   group: text(),
   max_relocate: integer(0),
   max_restart: integer(0),
-  state: words(...(['started', 'stopped', 'enabled', 'disabled', 'ignored'] satisfies RequestState[])),
+  state: allowedValues(...(['started', 'stopped', 'enabled', 'disabled', 'ignored'] satisfies RequestState[])),
 };
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
 const groupsMigratedMessage = "invalid parameter 'group': ha groups have been migrated to rules\n";
@@ -27,7 +27,7 @@ export const haResourceRoutes: readonly WriteRoute[] = [
     rules: {
       ...settings,
       sid: required(haSid),
-      type: words('ct', 'vm'),
+      type: allowedValues('ct', 'vm'),
     },
     privileges,
     handle: addResource,

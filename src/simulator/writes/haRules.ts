@@ -1,4 +1,4 @@
-import { flag, type Params, type Rules, required, text, words } from '../parameters.ts';
+import { flag, type Params, type Rules, required, text, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import { ruleOfSection, sectionOfRule } from '../world/ha/configSections.ts';
@@ -9,9 +9,9 @@ import { requireHaLock } from './haSections.ts';
 import { requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
-const type = required(words('node-affinity', 'resource-affinity'));
+const type = required(allowedValues('node-affinity', 'resource-affinity'));
 const settings: Rules = {
-  affinity: words('positive', 'negative'),
+  affinity: allowedValues('positive', 'negative'),
   comment: text({ maxLength: 4096 }),
   disable: flag,
   nodes: text(),

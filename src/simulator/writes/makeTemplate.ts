@@ -8,7 +8,7 @@ import {
   requireUnlocked,
   requireWritableConfig,
   type WriteContext,
-  word,
+  guestTypeLabel,
 } from './writeContext.ts';
 
 const rules: Rules = { disk: text() };
@@ -33,10 +33,10 @@ function makeTemplate(context: WriteContext): string | null {
   if (guest.startedAtMs !== null)
     throw new PveError(
       500,
-      `you can't convert a ${word(guest.type)} to template if ${isVm ? 'VM' : 'the CT'} is running\n`,
+      `you can't convert a ${guestTypeLabel(guest.type)} to template if ${isVm ? 'VM' : 'the CT'} is running\n`,
     );
   if (guest.snapshots.size > 0)
-    throw new PveError(500, `unable to create template, because ${word(guest.type)} contains snapshots\n`);
+    throw new PveError(500, `unable to create template, because ${guestTypeLabel(guest.type)} contains snapshots\n`);
   requireWritableConfig(context, guest);
   const node = view.nodeOf(guest);
   if (!isVm) {

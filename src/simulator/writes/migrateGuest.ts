@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, required, text, words } from '../parameters.ts';
+import { flag, integer, number, type Rules, required, text, allowedValues } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { isCloudInit } from '../world/guestDisks.ts';
@@ -20,7 +20,7 @@ import type { Stage } from '../world/workers.ts';
 import { requestHaMove } from './askHa.ts';
 import { needDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
-import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
+import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 const gib = 1024 ** 3;
 const progressLines = 5;
@@ -31,7 +31,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
     bwlimit: integer(0),
     force: flag,
     migration_network: text(),
-    migration_type: words('secure', 'insecure'),
+    migration_type: allowedValues('secure', 'insecure'),
     online: flag,
     target: required(nodeName),
     targetstorage: text(),
@@ -206,7 +206,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 if (tie !== null) abort(task, nowMs, tie);
                 if (restarts) log(task, nowMs, `shutdown CT ${guest.vmid}`);
                 const ip = view.cluster.nodes.get(target)?.ip;
-                const name = `${word(guest.type)} ${guest.vmid}`;
+                const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
                 log(task, nowMs, `starting migration of ${name} to node '${target}' (${ip})`);
                 const stuck = volumeBlockers(context, migration);
                 if (stuck.length > 0) {

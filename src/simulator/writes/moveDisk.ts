@@ -1,4 +1,4 @@
-import { flag, integer, number, type Rules, required, text, vmidRule, words } from '../parameters.ts';
+import { flag, integer, number, type Rules, required, text, vmidRule, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';
@@ -26,7 +26,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
     ...common,
     bwlimit: integer(0),
     disk: required(text()),
-    format: words('raw', 'qcow2', 'vmdk'),
+    format: allowedValues('raw', 'qcow2', 'vmdk'),
     storage: storageId,
     'target-digest': text({ maxLength: 40 }),
     'target-disk': text(),

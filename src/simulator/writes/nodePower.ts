@@ -1,4 +1,4 @@
-import { required, words } from '../parameters.ts';
+import { required, allowedValues } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { pathNode } from '../routes/route.ts';
 import type { WriteRoute } from './writeContext.ts';
@@ -10,7 +10,7 @@ export const nodePowerRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',
     template: '/nodes/{node}/status',
-    rules: { command: required(words('reboot', 'shutdown')) },
+    rules: { command: required(allowedValues('reboot', 'shutdown')) },
     privileges,
     handle(context) {
       const { live, params, view } = context;

@@ -4,7 +4,7 @@ import { pathGuest } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestWorld } from '../world/model.ts';
 import type { Stage } from '../world/workers.ts';
-import { forBothTypes, requireUnlocked, type WriteContext, word } from './writeContext.ts';
+import { forBothTypes, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 type Action = 'suspend' | 'resume';
 
@@ -33,7 +33,7 @@ export function pause(context: WriteContext, action: Action): string {
   const guest = pathGuest(context);
   const { view, params } = context;
   const runs = guest.startedAtMs !== null;
-  const name = `${word(guest.type)} ${guest.vmid}`;
+  const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.type === 'lxc') {
     if (action === 'resume' && runs) throw new PveError(500, `${name} already running\n`);
     if (!runs) throw new PveError(500, `${name} not running\n`);

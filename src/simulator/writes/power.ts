@@ -9,7 +9,7 @@ import type { GuestWorld } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { requestHaStart, requestHaStop } from './askHa.ts';
-import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
+import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, guestTypeLabel } from './writeContext.ts';
 
 type Action = 'start' | 'stop' | 'shutdown' | 'reboot' | 'reset';
 
@@ -114,7 +114,7 @@ function findGuest(context: WriteContext, action: Action): GuestWorld | string {
 /** Runs the checks that fail before a task is created. They differ between VMs and containers. */
 function checkAtCall(guest: GuestWorld, action: Action): void {
   const runs = guest.startedAtMs !== null;
-  const name = `${word(guest.type)} ${guest.vmid}`;
+  const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.type === 'lxc') {
     if (action === 'start' && runs) throw new PveError(500, `${name} already running\n`);
     if ((action === 'stop' || action === 'shutdown') && !runs)

@@ -74,14 +74,14 @@ export function requireWritableConfig({ view }: WriteContext, guest: GuestWorld)
 }
 
 /** Returns `VM` or `CT`, as in Proxmox's messages. */
-export function word(type: GuestType): 'VM' | 'CT' {
+export function guestTypeLabel(type: GuestType): 'VM' | 'CT' {
   return type === 'qemu' ? 'VM' : 'CT';
 }
 
 /** Throws 500 if the guest's configuration is locked. Root can skip this check. */
 export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest: GuestWorld): void {
   if (guest.lock !== null && params.skiplock !== '1')
-    throw new PveError(500, `${word(guest.type)} is locked (${guest.lock})\n`);
+    throw new PveError(500, `${guestTypeLabel(guest.type)} is locked (${guest.lock})\n`);
 }
 
 /** Throws 500 if a task holds the guest's lock file. A real node waits for the lock and then times out. */
@@ -95,7 +95,7 @@ export function requireFreeVmid({ view }: WriteContext, vmid: number, prefix = '
   if (other === undefined) return;
   throw new PveError(
     500,
-    `${prefix}${word(other.type)} ${vmid} already exists on node '${view.nodeOf(other)}'\n`,
+    `${prefix}${guestTypeLabel(other.type)} ${vmid} already exists on node '${view.nodeOf(other)}'\n`,
   );
 }
 

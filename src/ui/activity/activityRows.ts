@@ -7,8 +7,8 @@ import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { itemStatus } from '../changes/itemStanding.ts';
-import { type ListRow, wordRow } from '../changes/listRow.ts';
-import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
+import { type ListRow, messageRow } from '../changes/listRow.ts';
+import { itemLabel, operateTitle, operationName } from '../changes/operateWords.ts';
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -35,7 +35,7 @@ export function activityRows(
     failure === null
       ? []
       : [
-          wordRow(
+          messageRow(
             `failure/${connectionId}`,
             activityMessages.connectionUnavailable({ connection: plainText(connectionName, 60) }),
             stateView(
@@ -50,7 +50,7 @@ export function activityRows(
         ],
   );
   if (runs.length === 0 && entries.length === 0)
-    return failures.length > 0 ? failures : [wordRow('activity/none', activityMessages.empty())];
+    return failures.length > 0 ? failures : [messageRow('activity/none', activityMessages.empty())];
   return [
     ...failures,
     ...runs.map(({ picture: snapshot, run }) => runRow(snapshot, run, serverNowMs(snapshot.connectionId))),
@@ -92,7 +92,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     children: run.results.map((item): ListRow => {
       const { state: itemState, message, upid } = itemStatus(item, snapshot);
       const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
-      const name = `${opWord(item.op)} ${itemLabel(item)}`;
+      const name = `${operationName(item.op)} ${itemLabel(item)}`;
       const itemMessage = plainText(message ?? '', 200);
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,

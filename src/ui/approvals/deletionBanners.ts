@@ -3,7 +3,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
-import { wordsOf } from '../changes/requestWords.ts';
+import { actionMessagesOf } from '../changes/requestWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import type { ComparisonResult } from './deletionComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
@@ -36,7 +36,7 @@ function banner(tone: Banner['tone'], icon: string, what: string, why: string | 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */
 function endBanners(request: DeletionRequest): Banner[] {
   const { state, error, warning } = request;
-  const messages = wordsOf(request);
+  const messages = actionMessagesOf(request);
   if (state === 'approved' && error !== null)
     return [
       banner(

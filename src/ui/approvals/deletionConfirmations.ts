@@ -4,7 +4,7 @@ import type { DeletionComparison, DeletionRequest } from '../../contract/intent/
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
-import { dataLossWarning, withSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { dataLossWarning, withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -59,7 +59,7 @@ export function requestedByText(
  * @param serverNowMs the current time on the server's clock, which the request's timestamps use
  */
 export function approveConfirmation(request: DeletionRequest, serverNowMs: number): Confirmation {
-  const messages = wordsOf(request);
+  const messages = actionMessagesOf(request);
   return {
     kind: 'typed',
     title: withSnapshot(messages.approveTitle({ guest: guestLabel(request) }), request),
@@ -83,7 +83,7 @@ export function executeConfirmation(request: DeletionRequest, serverNowMs: numbe
     name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();
   return {
     kind: 'typed',
-    title: withSnapshot(wordsOf(request).command({ guest: guestLabel(request) }), request),
+    title: withSnapshot(actionMessagesOf(request).command({ guest: guestLabel(request) }), request),
     prompt: `${dataLossWarning(request, serverNowMs)} ${instruction}`,
     expected: name === '' ? String(request.vmid) : name,
     mistake: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),

@@ -13,7 +13,7 @@ import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
 import { asShown, guestLabel } from '../changes/guestLabel.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
-import { wordsOf } from '../changes/requestWords.ts';
+import { actionMessagesOf } from '../changes/requestWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -194,7 +194,7 @@ export interface DeletionFacts {
 /** Builds the content of a request's page. */
 export function deletionContent(facts: DeletionFacts): PageContent {
   const { requestId, request, comparison, failure } = facts;
-  const title = wordsOf(request ?? { action: 'unknown' }).title({ id: requestId });
+  const title = actionMessagesOf(request ?? { action: 'unknown' }).title({ id: requestId });
   const head = { tab: title, title, buttons: [] };
   if (request === null)
     return {
@@ -280,7 +280,7 @@ function decisions(request: DeletionRequest): (ActionButton | null)[] {
     ownButton('compare', requestPageMessages.compare()),
     isOpen
       ? {
-          ...button('execute', `${wordsOf(request).command({ guest: guestLabel(request) })}…`),
+          ...button('execute', `${actionMessagesOf(request).command({ guest: guestLabel(request) })}…`),
           isDanger: true,
         }
       : null,
@@ -342,7 +342,7 @@ function stepWithUser(step: string, actor: string | null, keyCreator: string | n
 
 function historyLines(request: DeletionRequest, clockOffsetMs: number): Line[] {
   return request.history.map(({ at, to_state: state, actor, key_made_by: keyCreator, note }) => {
-    const label = state === 'succeeded' ? wordsOf(request).succeeded() : stepLabels[state]();
+    const label = state === 'succeeded' ? actionMessagesOf(request).succeeded() : stepLabels[state]();
     const step = `${stepWithUser(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;
     return at === null ? step : [{ atMs: at * 1000 + clockOffsetMs }, ` ${step}`];
   });

@@ -5,9 +5,9 @@ import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
-import { type ListRow, wordRow } from '../changes/listRow.ts';
+import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planWords.ts';
-import { withSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
@@ -50,7 +50,7 @@ export function deletionRows(
       return rows.length === 0 ? [] : [heading(id, title, isOpen, rows)];
     }),
     ...(shown.length === 0 && offered.some(({ readAtMs }) => readAtMs !== null)
-      ? [wordRow('deletions/none', approvalViewMessages.empty())]
+      ? [messageRow('deletions/none', approvalViewMessages.empty())]
       : []),
     ...snapshots.filter(({ isOffered }) => isOffered === false).map(withoutRequests),
   ];
@@ -149,7 +149,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
   }
   if (failure !== null)
     rows.push(
-      wordRow(
+      messageRow(
         `failure/${connectionId}`,
         approvalViewMessages.serverUnavailable({ connection: name }),
         stateView(
@@ -167,7 +167,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
 
 /** Returns the row for a server without approvals: proxbox-api, or an aggregator without a database. */
 function withoutRequests({ connectionId, connectionName }: ChangesSnapshot): ListRow {
-  return wordRow(
+  return messageRow(
     `unoffered/${connectionId}`,
     plainText(connectionName, 60),
     stateView(
@@ -202,7 +202,7 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
-  const messages = wordsOf(request);
+  const messages = actionMessagesOf(request);
   const user = nameOf(request.requested_by);
   const parts = [
     request.action === 'destroy' ? null : withSnapshot(messages.name(), request),

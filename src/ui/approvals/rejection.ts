@@ -2,7 +2,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
-import { wordsOf } from '../changes/requestWords.ts';
+import { actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** The prompt and the result message for rejecting approval requests. */
@@ -20,7 +20,7 @@ export function rejectionQuestion(requests: readonly DeletionRequest[]): {
   const prompt = approvalViewMessages.rejectPrompt({ requesters: requesters.join(', ') });
   const [first] = requests;
   if (requests.length === 1 && first !== undefined)
-    return { title: wordsOf(first).rejectTitle({ guest: guestLabel(first) }), prompt };
+    return { title: actionMessagesOf(first).rejectTitle({ guest: guestLabel(first) }), prompt };
   const others =
     guests.length > named ? ` ${changeTextMessages.andMore({ count: guests.length - named })}` : '';
   return {

@@ -7,7 +7,7 @@ import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
-import { withSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** Creates notifications when other users create, approve or reject requests. */
@@ -84,7 +84,7 @@ export class RequestNotifier {
 function requestedText(request: DeletionRequest, otherCount: number): string {
   const guest = withSnapshot(guestLabel(request), request);
   return [
-    wordsOf(request).requested({ requester: nameOf(request.requested_by), guest }),
+    actionMessagesOf(request).requested({ requester: nameOf(request.requested_by), guest }),
     ...(request.reason === null
       ? []
       : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
@@ -99,7 +99,7 @@ function decidedText(request: DeletionRequest): string {
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
     return approvalViewMessages.yourRequestExpired(subject);
   if (request.state === 'approved')
-    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: nameOf(request.authorizer) })} ${wordsOf(request).pendingExecution()}`;
+    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: nameOf(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
   return approvalViewMessages.yourRequestRejected({
     ...subject,
     user: nameOf(deciderOf(request)),

@@ -8,7 +8,7 @@ import { banner, connectionButton, refreshButton } from '../../domain/alarms/ban
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { isOnObject, missingRightWords } from '../../ha/checks/hiddenParts.ts';
+import { isOnObject, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -77,7 +77,7 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
   });
 }
 
-const sectionWords: Readonly<Record<SectionName, string>> = {
+const sectionLabels: Readonly<Record<SectionName, string>> = {
   status: bannerMessages.sectionStatus(),
   resources: bannerMessages.sectionResources(),
   haStatus: bannerMessages.sectionHaStatus(),
@@ -98,8 +98,8 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
     const { state, error } = sections[section];
     if (state !== 'failed' || error === null || error.code === freshness.error?.code) continue;
     const known = byCode.get(error.code);
-    if (known === undefined) byCode.set(error.code, { error, parts: [sectionWords[section]] });
-    else known.parts.push(sectionWords[section]);
+    if (known === undefined) byCode.set(error.code, { error, parts: [sectionLabels[section]] });
+    else known.parts.push(sectionLabels[section]);
   }
   const banners = [...byCode].map(([code, { error, parts }]) => {
     const text = explainFleetError(error, {
@@ -157,8 +157,8 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
     ...new Set(missing.map(({ privilege, path }) => bannerMessages.privilegeOnPath({ privilege, path }))),
   ].join(', ');
   return [
-    banner(entry, 'rights', 'unknown', 'key', `${nameText(entry.record.name)}: ${missingRightWords(first)}`, {
-      why: more.length === 0 ? bannerMessages.hiddenByPrivileges() : more.map(missingRightWords).join(' '),
+    banner(entry, 'rights', 'unknown', 'key', `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`, {
+      why: more.length === 0 ? bannerMessages.hiddenByPrivileges() : more.map(describeMissingPrivilege).join(' '),
       next: missing.some(isOnObject)
         ? bannerMessages.grantOnObject({ privileges })
         : bannerMessages.grantAuditor({ privileges }),

@@ -14,7 +14,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { missingRightFor, missingRightWords, whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { missingRightFor, describeMissingPrivilege, whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -120,7 +120,7 @@ export function storageTable(
 function hiddenStorages(entries: readonly ClusterEntry[]): string | null {
   const sentences = entries.flatMap(({ record }) => {
     const right = missingRightFor(record, 'storages');
-    return right === null ? [] : `${nameText(record.name)}: ${missingRightWords(right)}`;
+    return right === null ? [] : `${nameText(record.name)}: ${describeMissingPrivilege(right)}`;
   });
   return sentences.length === 0 ? null : sentences.join(' ');
 }

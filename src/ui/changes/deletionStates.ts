@@ -5,12 +5,12 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import { guestLabel } from './guestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
-import { wordsOf } from './requestWords.ts';
+import { actionMessagesOf } from './requestWords.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
 /** Returns the state of an approval request from the current user's point of view. */
 export function deletionState(request: DeletionRequest): StateView {
-  const messages = wordsOf(request);
+  const messages = actionMessagesOf(request);
   switch (request.state) {
     case 'pending':
       return needsMyDecision(request)
@@ -76,7 +76,7 @@ export function deletionState(request: DeletionRequest): StateView {
 }
 
 function failedState(request: DeletionRequest): StateView {
-  const messages = wordsOf(request);
+  const messages = actionMessagesOf(request);
   if (request.outcome === 'partly_done')
     return stateView(
       messages.partial,

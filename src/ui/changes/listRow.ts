@@ -21,7 +21,7 @@ export interface ListRow {
 }
 
 /** Creates a row that shows a message and has no actions. */
-export function wordRow(
+export function messageRow(
   id: string,
   label: string,
   state: StateView | null = null,

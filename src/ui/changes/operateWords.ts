@@ -31,14 +31,14 @@ export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | 
   const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
   const [first = '', second, third] = new Set(
-    results.flatMap(({ op }) => (isOperationName(op) ? [nodeOperationNames[op]?.() ?? opWord(op)] : [])),
+    results.flatMap(({ op }) => (isOperationName(op) ? [nodeOperationNames[op]?.() ?? operationName(op)] : [])),
   );
   if (third !== undefined) return runStateMessages.multipleOperations({ subject });
   return `${second === undefined ? first : runStateMessages.twoOperations({ first, second })} ${subject}`;
 }
 
 /** Returns the name of an item's operation: "Update", "Shut Down". */
-export function opWord(op: RunItem['op']): string {
+export function operationName(op: RunItem['op']): string {
   return isOperationName(op) ? operationLabels[op].title : changeNames[op]();
 }
 

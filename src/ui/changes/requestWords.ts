@@ -10,16 +10,16 @@ import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
 
 /** The texts that depend on the action of an approval request. Every action has a catalog with these keys. */
-export type RequestWords = typeof destroyRequestMessages;
+export type RequestActionMessages = typeof destroyRequestMessages;
 
-const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestWords>> = {
+const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestActionMessages>> = {
   destroy: destroyRequestMessages,
   rollback: rollbackRequestMessages,
   unknown: unknownRequestMessages,
 };
 
 /** Returns the message catalog for the action of a request. */
-export function wordsOf({ action }: Pick<DeletionRequest, 'action'>): RequestWords {
+export function actionMessagesOf({ action }: Pick<DeletionRequest, 'action'>): RequestActionMessages {
   return messagesByAction[action];
 }
 

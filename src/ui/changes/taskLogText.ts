@@ -4,9 +4,9 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { guestLabel } from './guestLabel.ts';
-import { opWord } from './operateWords.ts';
+import { operationName } from './operateWords.ts';
 import { changeLabel } from './planWords.ts';
-import { wordsOf } from './requestWords.ts';
+import { actionMessagesOf } from './requestWords.ts';
 import { isItemGood } from './runStates.ts';
 import { taskLogTextMessages } from './taskLogTextMessages.ts';
 
@@ -53,7 +53,7 @@ export function knownTasks(snapshot: {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];
     const guest = guestLabel({ ...request, cluster: nameCluster(address.cluster) });
-    return [{ label: wordsOf(request).command({ guest }), address }];
+    return [{ label: actionMessagesOf(request).command({ guest }), address }];
   });
   const applied = snapshot.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): KnownTask[] =>
@@ -62,7 +62,7 @@ export function knownTasks(snapshot: {
         : [
             {
               label: taskLogTextMessages.pickerLabel({
-                operation: opWord(item.op),
+                operation: operationName(item.op),
                 guest: changeLabel(item),
                 cluster: plainText(nameCluster(cluster), 60),
               }),

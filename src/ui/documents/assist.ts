@@ -42,7 +42,7 @@ export interface IntentHover {
 }
 
 /** A token that is inserted at the caret so that incomplete text can be parsed. It does not occur in real documents. */
-const caretWord = 'caret0f3c9d';
+const caretPlaceholder = 'caret0f3c9d';
 
 /** Returns the hover for the key or value at an offset; `null` if the schema has no description for it. */
 export function hoverAt(
@@ -95,7 +95,7 @@ function yamlOffers(
   if (isValue && !colon.endsWith(' ')) return [];
   const space = lead.endsWith('-') ? ' ' : '';
   const rest = isValue ? text.slice(range.end) : text.slice(range.end).replace(/^:?[^\n]*/, '');
-  const probe = `${text.slice(0, range.start)}${space}${caretWord}${isValue ? '' : ': null'}${rest}`;
+  const probe = `${text.slice(0, range.start)}${space}${caretPlaceholder}${isValue ? '' : ': null'}${rest}`;
   const source = readSource(probe, 'yaml');
   const place = source.at(range.start + space.length);
   if (place === null) return [];
@@ -234,5 +234,5 @@ function guestAt(root: unknown, index: string | number | undefined): unknown {
 function textIn(owner: unknown, key: string): string | null {
   if (typeof owner !== 'object' || owner === null) return null;
   const value = (owner as Readonly<Record<string, unknown>>)[key];
-  return typeof value === 'string' && value !== caretWord ? value : null;
+  return typeof value === 'string' && value !== caretPlaceholder ? value : null;
 }

@@ -142,7 +142,7 @@ function loadTable(
   memory: readonly (number | null)[],
 ): Block {
   const step = Math.max(1, Math.ceil(points.length / 30));
-  const words = (value: number | null | undefined): string =>
+  const formatValue = (value: number | null | undefined): string =>
     value == null ? guestPageMessages.noData() : `${value}%`;
   return {
     kind: 'section',
@@ -158,7 +158,7 @@ function loadTable(
           { title: commonMessages.memory(), isNeeded: true },
         ],
         rows: points.flatMap(({ timeS }, at) =>
-          at % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], words(cpu[at]), words(memory[at])] }] : [],
+          at % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[at]), formatValue(memory[at])] }] : [],
         ),
       },
     ],

@@ -8,12 +8,12 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { memoriesOf, unreadParts } from '../../domain/model/unreadParts.ts';
 import { standstillOf } from '../../domain/states/guestStates.ts';
-import { crmState, haResourceState, wantedWord } from '../../domain/states/haResourceStates.ts';
-import { ruleState, ruleWords } from '../../domain/states/placementStates.ts';
+import { crmState, haResourceState, requestedStateOf } from '../../domain/states/haResourceStates.ts';
+import { ruleState, describeRule } from '../../domain/states/placementStates.ts';
 import { lastKnownState, notReportedState } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { resourceWords } from '../haStatus/resourceWords.ts';
+import { resourceConfigCells } from '../haStatus/resourceWords.ts';
 import { failoverOutlook } from '../prediction/fateSentence.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { ofProxmox, whyNotListed } from './guestDetailParts.ts';
@@ -109,7 +109,7 @@ function managedSentence(resource: HaResource, cluster: string, isMemory: boolea
   const management = isMemory
     ? guestPageMessages.wasManagedBy({ cluster })
     : guestPageMessages.managedBy({ cluster });
-  switch (wantedWord(resource)) {
+  switch (requestedStateOf(resource)) {
     case 'ignored':
       return joinSentences(management, guestPageMessages.requestedIgnored());
     case 'disabled':
@@ -151,7 +151,7 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
     haResourceState(resource, { nowMs, clockOffsetMs, nodeLost, nodeShutdown, standstill }),
   );
   const crm = shown(crmState(resource, { nowMs }));
-  const { requestState, restarts, moves, failback } = resourceWords(model, entry?.id ?? null, resource);
+  const { requestState, restarts, moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
   return [
     { label: commonMessages.state(), value: state.label, state },
     { label: guestPageMessages.crmState(), value: crm.label, state: crm },
@@ -208,7 +208,7 @@ function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
         label: index === 0 ? guestPageMessages.rules() : '',
         value: `${nameText(rule.name)} (${state.label})`,
         state,
-        hint: ruleWords(rule),
+        hint: describeRule(rule),
       };
     }),
   ];

@@ -8,7 +8,7 @@ import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleSubject } from '../consoles/consoleSubject.ts';
-import { menuWords } from '../operations/unfitVerbs.ts';
+import { menuTags } from '../operations/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
@@ -100,7 +100,7 @@ class GuestPage extends BasePage implements ConsolePage {
     return {
       ...content,
       blocks: this.#connection === undefined ? [connectionRemoved] : content.blocks,
-      unfit: menuWords(this.#surroundings.model, this.about),
+      unfit: menuTags(this.#surroundings.model, this.about),
     };
   }
 

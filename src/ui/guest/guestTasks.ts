@@ -11,7 +11,7 @@ import { guestTaskMessages } from './guestTaskMessages.ts';
 /** Formats the names and results of Proxmox tasks. */
 
 /** Display names by task type. Other types are shown as they are. */
-const taskWords: Readonly<Record<string, () => string>> = {
+const taskNames: Readonly<Record<string, () => string>> = {
   qmstart: guestTaskMessages.start,
   qmstop: guestTaskMessages.stop,
   qmshutdown: guestTaskMessages.shutdown,
@@ -56,8 +56,8 @@ const taskWords: Readonly<Record<string, () => string>> = {
 };
 
 /** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */
-export function taskWord(type: string): string {
-  return taskWords[type]?.() ?? plainText(type, 60);
+export function taskName(type: string): string {
+  return taskNames[type]?.() ?? plainText(type, 60);
 }
 
 /** Returns the state of a task from its exit status. A task that ended without one has an unknown outcome. */
@@ -112,7 +112,7 @@ export function taskRow(task: GuestTask, clockOffsetMs: number, clusterId: strin
   const { startS, endS } = task;
   return {
     upid: plainText(task.upid, 300),
-    what: taskWord(task.type),
+    what: taskName(task.type),
     user: task.user === null ? commonMessages.notReported() : plainText(task.user, 80),
     startMs: startS === null ? null : startS * 1000 + clockOffsetMs,
     durationMs: startS === null || endS === null ? null : Math.max(0, endS - startS) * 1000,

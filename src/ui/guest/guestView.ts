@@ -16,7 +16,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { PlacementMemory } from '../prediction/placementMemory.ts';
 import { hasInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestKindWord } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowWords.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import { type FactsResult, networkFacts, nothingRead, safetyFacts } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
@@ -160,7 +160,7 @@ export class GuestView {
   #subtitle(guest: Guest | null, entry: ClusterEntry | undefined): string {
     const cluster =
       entry === undefined ? (this.address?.cluster ?? '') : clusterDisplayName(this.#model, entry);
-    const kind = guest === null ? commonMessages.guest() : capitalized(guestKindWord(guest.kind));
+    const kind = guest === null ? commonMessages.guest() : capitalized(guestKindLabel(guest.kind));
     const location = guest?.node == null ? nameText(cluster) : `${nameText(cluster)}/${nameText(guest.node)}`;
     if (this.#moved === null) return guestPageMessages.subtitle({ kind, location });
     const { from, to, atMs } = this.#moved;

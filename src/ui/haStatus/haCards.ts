@@ -189,7 +189,7 @@ function failureToleranceDetails(tolerance: FailureTolerance | undefined): reado
 }
 
 /** Descriptions of how each HA scheduler compares nodes. */
-export const schedulerWords = {
+export const schedulerLabels = {
   basic: haStatusMessages.schedulerBasic(),
   static: haStatusMessages.schedulerStatic(),
   dynamic: haStatusMessages.schedulerDynamic(),
@@ -203,7 +203,7 @@ function managerCard(context: ClusterContext): ClusterCard {
     id: 'manager',
     title: haStatusMessages.manager(),
     state: withLabel(context.master, context.master.shortLabel),
-    facts: used ? [{ label: haStatusMessages.scheduling(), value: schedulerWords[master.scheduler] }] : [],
+    facts: used ? [{ label: haStatusMessages.scheduling(), value: schedulerLabels[master.scheduler] }] : [],
   };
 }
 
@@ -277,7 +277,7 @@ export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown
   const mentioned = tally.buckets
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)
-    .map(({ word, count }) => `${count} ${word}`);
+    .map(({ category: word, count }) => `${count} ${word}`);
   return [String(tally.total), ...mentioned].join(' · ');
 }
 

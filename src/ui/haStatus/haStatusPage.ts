@@ -2,7 +2,7 @@ import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts'
 import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { menuWords } from '../operations/unfitVerbs.ts';
+import { menuTags } from '../operations/unfitVerbs.ts';
 import { haStackButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
@@ -92,7 +92,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
       blocks: [
         ...cardGroups.map((group) => ({
           ...cardsBlock(this.#withButtons(group, group === only), group === only),
-          unfit: menuWords(this.#model, group.clusterId),
+          unfit: menuTags(this.#model, group.clusterId),
         })),
         ...this.#tables(),
       ],

@@ -6,8 +6,8 @@ import { failoverMarks, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { newestReportS } from '../../domain/model/verdicts.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
-import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
-import { formatNodePriorities, ruleWords } from '../../domain/states/placementStates.ts';
+import { nodeRowLabel, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { formatNodePriorities, describeRule } from '../../domain/states/placementStates.ts';
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -16,7 +16,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
-import { resourceWords } from './resourceWords.ts';
+import { resourceConfigCells } from './resourceWords.ts';
 
 /** The cells of a row in an HA status table, by column id. */
 export type Cells = Record<string, Cell>;
@@ -63,7 +63,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   // The watchdog state of an offline node is unknown, whatever was last reported.
   const watchdog = isLost ? null : watchdogState(node.lrm?.watchdog);
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
-  const label = bareNodeWord(node, state);
+  const label = nodeRowLabel(node, state);
   return {
     node: { text: nameText(node.name), action: { kind: 'reveal', id } },
     state: {
@@ -106,7 +106,7 @@ function resourceCells(
     ...(resource.group === null ? [] : [resource.group]),
     ...model.rulesNaming(entry.id, resource.sid).map(({ name }) => name),
   ];
-  const words = resourceWords(model, entry.id, resource);
+  const config = resourceConfigCells(model, entry.id, resource);
   return {
     resource: {
       text: resourceLabel(resource),
@@ -123,11 +123,11 @@ function resourceCells(
             text: nameText(resource.node),
             action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) },
           },
-    wanted: words.requestState,
+    wanted: config.requestState,
     limits: { text: limits.length === 0 ? '–' : limits.map(nameText).join(', ') },
-    restarts: words.restarts,
-    moves: words.moves,
-    failback: words.failback,
+    restarts: config.restarts,
+    moves: config.moves,
+    failback: config.failback,
     comment: { text: resource.comment === null ? '' : plainText(resource.comment, 120) },
   };
 }
@@ -139,7 +139,7 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
   return {
     name: { text: nameText(rule.name), action: { kind: 'reveal', id } },
     state: stateCell(state),
-    asks: { text: ruleWords(rule) },
+    asks: { text: describeRule(rule) },
     members: { text: listText(rule.resources), sort: rule.resources.length },
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
     conflict: {

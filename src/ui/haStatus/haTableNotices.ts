@@ -60,7 +60,7 @@ function sectionOf(cluster: Cluster, table: HaRecordTableId): Cluster['sections'
   );
 }
 
-const memoryWords = {
+const staleNotices = {
   noQuorum: haTableMessages.staleNoQuorum,
   quorumUnknown: haTableMessages.staleQuorumUnknown,
   stale: haTableMessages.staleData,
@@ -76,7 +76,7 @@ export function tableNotice(
   const notices = clusters.flatMap(({ id, record, connection }) => {
     const name = nameText(record.name);
     const reason = model.lastKnown(id);
-    const lines = reason === null ? [] : [memoryWords[reason]({ cluster: name })];
+    const lines = reason === null ? [] : [staleNotices[reason]({ cluster: name })];
     for (const sectionName of tableSections[table]) {
       const section = record.sections[sectionName];
       if (section.state === 'failed') {

@@ -3,7 +3,7 @@ import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { menuWords } from '../operations/unfitVerbs.ts';
+import { menuTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
@@ -111,7 +111,7 @@ export function tableRow(
     },
     cells: { ...cells, cluster: { text: clusterName } },
     ...openAction(model, table, id, entry),
-    unfit: menuWords(model, id),
+    unfit: menuTags(model, id),
     haystack: Object.values(cells)
       .map(({ text }) => text)
       .concat(clusterName)

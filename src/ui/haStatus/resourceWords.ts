@@ -2,14 +2,14 @@ import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { Cell } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { differsFromRequested, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haTableMessages } from './haTableMessages.ts';
 
 /** The configuration of an HA resource, formatted for its table row, its guest page and its tooltip. */
-export interface ResourceWords {
+export interface ResourceConfigCells {
   readonly requestState: Cell;
   readonly restarts: Cell;
   readonly moves: Cell;
@@ -21,11 +21,11 @@ export interface ResourceWords {
  *
  * @param clusterId `null` if its cluster is unknown.
  */
-export function resourceWords(
+export function resourceConfigCells(
   model: FleetModel,
   clusterId: string | null,
   resource: HaResource,
-): ResourceWords {
+): ResourceConfigCells {
   return {
     requestState: requestStateCell(resource),
     restarts: countCell(resource.maxRestart),
@@ -35,7 +35,7 @@ export function resourceWords(
 }
 
 function requestStateCell(resource: HaResource): Cell {
-  const requestState = wantedWord(resource);
+  const requestState = requestedStateOf(resource);
   const hint = haTableMessages.requestStateHint();
   if (requestState === null) return { text: commonMessages.notReported(), hint, sort: -1 };
   const state = plainText(requestState, 40);

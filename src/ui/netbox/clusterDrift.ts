@@ -1,5 +1,5 @@
 import type { NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
-import { changesBySubject, driftWords, wholes } from './driftWords.ts';
+import { changesBySubject, describeDrift, wholes } from './driftWords.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Groups the differences between Proxmox and NetBox by cluster. */
@@ -11,7 +11,7 @@ export interface DriftEntry {
   /** Whether the object is missing in NetBox. */
   readonly isNew: boolean;
   /** A short description of each change that an update would make. */
-  readonly words: readonly string[];
+  readonly differences: readonly string[];
   /** The object's page in NetBox, if it has one. */
   readonly url: string | null;
 }
@@ -42,7 +42,7 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
         cluster: clusterOf(subject.slice(subject.indexOf(':') + 1)),
         isNew,
         // The parts of a missing object are missing too, so they are not listed.
-        words: isNew ? [netboxViewMessages.missingInNetBox()] : changes.flatMap(driftWords),
+        differences: isNew ? [netboxViewMessages.missingInNetBox()] : changes.flatMap(describeDrift),
         url: own?.url ?? null,
       },
     ];

@@ -36,14 +36,14 @@ export function driftDocument(
         ? name
         : netboxViewMessages.reportClusterSkipped({ cluster: name, reason: plainText(unread, 300) }),
     );
-    for (const { subject, words } of entries) {
+    for (const { subject, differences } of entries) {
       const label = plainText(labelOf(subject), 80);
       add(
-        `  ${label}: ${words.join('; ')}`,
+        `  ${label}: ${differences.join('; ')}`,
         netboxViewMessages.driftProblem({
           object: label,
           cluster: name,
-          differences: words.slice(0, 5).join('; '),
+          differences: differences.slice(0, 5).join('; '),
         }),
       );
     }

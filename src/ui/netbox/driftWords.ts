@@ -8,7 +8,7 @@ import { netboxViewMessages } from './netboxViewMessages.ts';
 export const wholes: ReadonlySet<string> = new Set(['cluster', 'device', 'virtual machine']);
 
 /** Describes a change that an update would make, with one short text per changed field. */
-export function driftWords({ action, kind, object, fields }: NetBoxChange): string[] {
+export function describeDrift({ action, kind, object, fields }: NetBoxChange): string[] {
   const isWhole = wholes.has(kind);
   const name = isWhole ? '' : `${kind} ${plainText(object, 100)}: `;
   if (action === 'create') return [`${name}${netboxViewMessages.missingInNetBox()}`];

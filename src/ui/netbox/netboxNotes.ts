@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
-import { changesBySubject, driftWords } from './driftWords.ts';
+import { changesBySubject, describeDrift } from './driftWords.ts';
 import type { NetBoxSnapshot } from './netboxPoller.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
@@ -25,7 +25,7 @@ function notesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetB
   for (const [subject, changes] of difference === null ? [] : changesBySubject(difference)) {
     const id = subject === null ? null : recordOfSubject(connectionId, subject);
     if (id === null) continue;
-    notes.set(id, { object: notes.get(id)?.object ?? null, drift: changes.flatMap(driftWords) });
+    notes.set(id, { object: notes.get(id)?.object ?? null, drift: changes.flatMap(describeDrift) });
   }
   return notes;
 }

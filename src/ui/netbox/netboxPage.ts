@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import type { Line, ListRow, PageBlock, PageInput, Word } from '../../contract/page.ts';
+import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -22,7 +22,7 @@ import { subjectLabel } from './subjectLabel.ts';
 /** Maximum number of rows per cluster. A full update also includes the rows that are not shown. */
 const shownRows = 500;
 /** Maximum number of differences shown per object. */
-const shownWords = 12;
+const maxDifferences = 12;
 
 /** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
@@ -218,12 +218,12 @@ class NetBoxPage extends BasePage implements ConsolePage {
     );
   }
 
-  #entryRow({ subject, words, isNew, url }: DriftEntry): ListRow {
+  #entryRow({ subject, differences: parts, isNew, url }: DriftEntry): ListRow {
     const label = this.#label(subject);
     const isChosen = this.#chosen.includes(subject);
     const id = recordOfSubject(this.about, subject);
-    const more = words.length - shownWords;
-    const list = words.slice(0, shownWords).join(' · ');
+    const more = parts.length - maxDifferences;
+    const list = parts.slice(0, maxDifferences).join(' · ');
     return {
       tone: isNew ? 'calm' : 'warn',
       cells: [
@@ -284,20 +284,20 @@ function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBloc
   ];
 }
 
-function link(word: string, about: string, action: PageAction): Word {
-  return { link: word, about, action };
+function link(label: string, about: string, action: PageAction): Span {
+  return { link: label, about, action };
 }
 
-function spaced(words: readonly Word[]): Word[] {
-  return words.flatMap((word, index) => (index === 0 ? [word] : [' · ', word]));
+function spaced(parts: readonly Span[]): Span[] {
+  return parts.flatMap((label, index) => (index === 0 ? [label] : [' · ', label]));
 }
 
-function input(word: string, about: string, name: string, value: string): Word {
-  return link(word, about, { kind: 'input', name, value });
+function input(label: string, about: string, name: string, value: string): Span {
+  return link(label, about, { kind: 'input', name, value });
 }
 
 /** Links to a NetBox object by its URL, which also works for objects that have no record in the fleet. */
-function netboxLink(url: string | null, about: string): Word[] {
+function netboxLink(url: string | null, about: string): Span[] {
   return url === null ? [] : [input('NetBox', about, 'open', url)];
 }
 

@@ -2,7 +2,7 @@ import { clockText } from '../../base/clockText.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { type ListRow, wordRow } from '../changes/listRow.ts';
+import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxSnapshot } from './netboxPoller.ts';
@@ -17,7 +17,7 @@ export interface NetBoxTarget {
   readonly subjects: readonly string[];
 }
 
-export interface NetBoxWords {
+export interface NetBoxLabels {
   /** Returns the display name for a subject of a report. */
   readonly labelOf: (connectionId: string, subject: string) => string;
   /** Returns the keys of a connection's clusters. */
@@ -28,8 +28,8 @@ export interface NetBoxWords {
 const shownRows = 200;
 
 /** Returns a row for each server that syncs to NetBox, with its clusters and their differences as children. */
-export function netboxRows(snapshots: readonly NetBoxSnapshot[], words: NetBoxWords): ListRow[] {
-  return snapshots.map((snapshot) => serverRow(snapshot, words));
+export function netboxRows(snapshots: readonly NetBoxSnapshot[], labels: NetBoxLabels): ListRow[] {
+  return snapshots.map((snapshot) => serverRow(snapshot, labels));
 }
 
 /**
@@ -49,11 +49,11 @@ export function hostOf({ state }: NetBoxSnapshot): string {
   return plainText(state.url.replace(/^https?:\/\//i, '').replace(/\/.*$/s, ''), 80);
 }
 
-function serverRow(snapshot: NetBoxSnapshot, words: NetBoxWords): ListRow {
+function serverRow(snapshot: NetBoxSnapshot, labels: NetBoxLabels): ListRow {
   const { connectionId, connectionName, difference } = snapshot;
   const status = netboxStatus(snapshot);
   const host = hostOf(snapshot);
-  const clusters = difference === null ? [] : driftByCluster(difference, words.clustersOf(connectionId));
+  const clusters = difference === null ? [] : driftByCluster(difference, labels.clustersOf(connectionId));
   return {
     id: `netbox/${connectionId}`,
     label: host,
@@ -66,7 +66,7 @@ function serverRow(snapshot: NetBoxSnapshot, words: NetBoxWords): ListRow {
     }),
     tooltip: `${status.explanation}${status.nextStep === null ? '' : ` ${status.nextStep}`}`,
     contextValue: 'netbox+server',
-    children: clusters.map((drift) => clusterRow(snapshot, drift, words)),
+    children: clusters.map((drift) => clusterRow(snapshot, drift, labels)),
     isOpen: true,
     open: openPage(connectionId),
   };
@@ -169,18 +169,18 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
   return stateView(netboxViewMessages.inSync, 'ok', 'pass', netboxViewMessages.inSyncExplanation());
 }
 
-function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, words: NetBoxWords): ListRow {
+function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, labels: NetBoxLabels): ListRow {
   const { cluster, entries, questions, orphans: gone } = drift;
   const count = driftCount(drift);
-  const name = plainText(words.labelOf(connectionId, `cluster:${cluster}`), 60);
+  const name = plainText(labels.labelOf(connectionId, `cluster:${cluster}`), 60);
   const state = clusterDriftState(drift);
   const rows = [
     ...entries.map((entry) =>
       leaf(
         connectionId,
         entry.subject,
-        plainText(words.labelOf(connectionId, entry.subject), 80),
-        entry.words,
+        plainText(labels.labelOf(connectionId, entry.subject), 80),
+        entry.differences,
         'netbox+subject',
       ),
     ),
@@ -216,7 +216,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, words
       left > 0
         ? [
             ...rows.slice(0, shownRows),
-            wordRow(
+            messageRow(
               `netbox/${connectionId}/cluster:${cluster}/more`,
               netboxViewMessages.moreRows({ count: left }),
             ),

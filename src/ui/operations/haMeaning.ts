@@ -11,7 +11,7 @@ import { outlookOf } from './haOutlook.ts';
 /** Describes the downtime and side effects of HA operations for their confirmation prompts. */
 
 /** Descriptions of the requested states for the quick pick. */
-export const wishWords: Readonly<Record<HaRequestedState, string>> = {
+export const requestStateDescriptions: Readonly<Record<HaRequestedState, string>> = {
   started: haImpactMessages.stateStarted(),
   stopped: haImpactMessages.stateStopped(),
   disabled: haImpactMessages.stateDisabled(),

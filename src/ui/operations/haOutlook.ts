@@ -44,7 +44,7 @@ export function outlookOf(model: FleetModel, clusterId: string, change: HaChange
     changed(snapshot, change),
   );
   return {
-    lines: wordOutlook(outlook, entry.record.fencing.state === 'disarmed'),
+    lines: formatPrediction(outlook, entry.record.fencing.state === 'disarmed'),
     isQuiet: outlook.moves.length === 0 && outlook.uncertainty === null && outlook.added.length === 0,
   };
 }
@@ -69,7 +69,7 @@ function changed(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange
 }
 
 /** Formats a prediction as lines of text. While HA is disarmed, the moves are deferred until it is armed. */
-export function wordOutlook({ moves, uncertainty: doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
+export function formatPrediction({ moves, uncertainty: doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
   return [
     ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
     ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),

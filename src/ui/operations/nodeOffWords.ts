@@ -1,7 +1,7 @@
 import type { NodeOperation } from '../../contract/operate/nodeVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
-import { wantedWord } from '../../domain/states/haResourceStates.ts';
+import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
@@ -20,7 +20,7 @@ export function nodeOffLines(model: FleetModel, clusterId: string, node: string,
     const guest = model.guest(id);
     if (guest === undefined || guest.template || guest.status === 'stopped') continue;
     const resource = model.resource(model.resourceIdOf(id) ?? '');
-    const isIgnored = resource !== undefined && wantedWord(resource) === 'ignored';
+    const isIgnored = resource !== undefined && requestedStateOf(resource) === 'ignored';
     counts[isIgnored ? 'notManaged' : guest.haManaged] += 1;
   }
   const { managed, notManaged, unknown } = counts;

@@ -14,8 +14,8 @@ const hostName = /^(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\
  *
  * @param words the command and its arguments. Each must have the form of a host name, which no shell interprets.
  */
-export function sshCommand({ name, ip }: SshTarget, words: readonly string[]): string | null {
-  if (![name, ...words].every((word) => hostName.test(word))) return null;
+export function sshCommand({ name, ip }: SshTarget, args: readonly string[]): string | null {
+  if (![name, ...args].every((arg) => hostName.test(arg))) return null;
   const isAddress = ip !== null && (z.regexes.ipv4.test(ip) || z.regexes.ipv6.test(ip));
-  return `ssh root@${isAddress ? ip : name} ${words.join(' ')}`;
+  return `ssh root@${isAddress ? ip : name} ${args.join(' ')}`;
 }

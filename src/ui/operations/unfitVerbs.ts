@@ -52,11 +52,11 @@ export function unfitForCluster({
 }
 
 /** Returns the space-separated tags of the hidden and disabled items in a record's context menu on a page. */
-export function menuWords(model: FleetModel, id: string): string {
-  return [unfitWords(model, id), ...offTags(model, id)].filter((word) => word !== '').join(' ');
+export function menuTags(model: FleetModel, id: string): string {
+  return [hiddenOperationTags(model, id), ...offTags(model, id)].filter((tag) => tag !== '').join(' ');
 }
 
-function unfitWords(model: FleetModel, id: string): string {
+function hiddenOperationTags(model: FleetModel, id: string): string {
   const [cluster, node, resource] = [model.cluster(id), model.node(id), model.resource(id)];
   if (cluster !== undefined) return unfitForCluster(cluster).join(' ');
   if (node !== undefined) return unfitForNode(node).join(' ');

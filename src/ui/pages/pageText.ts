@@ -1,5 +1,5 @@
 import { formatPercent } from '../../base/format.ts';
-import type { Block, Line, Word } from '../../contract/page.ts';
+import type { Block, Line, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './consolePage.ts';
@@ -15,25 +15,25 @@ export function pageText({ title, subtitle, state, banners, blocks }: PageConten
 }
 
 function lineText(line: Line): string {
-  return typeof line === 'string' ? line : line.map(wordText).join('');
+  return typeof line === 'string' ? line : line.map(segmentText).join('');
 }
 
-function wordText(word: Word): string {
-  if (typeof word === 'string') return word;
-  if ('strong' in word) return word.strong;
-  if ('quiet' in word) return word.quiet;
-  if ('code' in word) return word.code;
-  if ('state' in word) return word.state.label;
-  if ('badge' in word) return word.badge;
-  if ('note' in word) return ` ${word.note}`;
-  if ('marks' in word)
-    return word.marks
+function segmentText(segment: Span): string {
+  if (typeof segment === 'string') return segment;
+  if ('strong' in segment) return segment.strong;
+  if ('quiet' in segment) return segment.quiet;
+  if ('code' in segment) return segment.code;
+  if ('state' in segment) return segment.state.label;
+  if ('badge' in segment) return segment.badge;
+  if ('note' in segment) return ` ${segment.note}`;
+  if ('marks' in segment)
+    return segment.marks
       .map(({ what, atMs }) => commonMessages.eventAt({ event: what, time: timeOf(atMs) }))
       .join(', ');
-  if ('ratio' in word) return formatPercent(word.ratio);
-  if ('link' in word) return word.link;
-  if ('sinceMs' in word) return commonMessages.since({ time: timeOf(word.sinceMs) });
-  return timeOf('atMs' in word ? word.atMs : word.untilMs);
+  if ('ratio' in segment) return formatPercent(segment.ratio);
+  if ('link' in segment) return segment.link;
+  if ('sinceMs' in segment) return commonMessages.since({ time: timeOf(segment.sinceMs) });
+  return timeOf('atMs' in segment ? segment.atMs : segment.untilMs);
 }
 
 function timeOf(timeMs: number): string {

@@ -53,7 +53,7 @@ export class IntentSession implements Disposable {
   #expiry: Disposable | null = null;
   #places: { planned: Planned; read: ReadIntent; places: ReturnType<typeof placesOf> } | null = null;
   /** Fingerprint of the fleet state that affects this plan, so that only actual changes fire an event. */
-  #fleetWord = '';
+  #fleetFingerprint = '';
   /** Incremented for each plan request, so that a late response to an older request is ignored. */
   #turn = 0;
 
@@ -361,11 +361,11 @@ export class IntentSession implements Disposable {
 
   #fleetChanged(): void {
     if (this.#planned !== null) this.#planned = noteMoved(this.#planned, this.#options.model);
-    const word = [this.candidates().map(({ id }) => id), this.blockers().map(({ short }) => short)].join(
+    const fingerprint = [this.candidates().map(({ id }) => id), this.blockers().map(({ short }) => short)].join(
       '\n',
     );
-    if (word === this.#fleetWord) return;
-    this.#fleetWord = word;
+    if (fingerprint === this.#fleetFingerprint) return;
+    this.#fleetFingerprint = fingerprint;
     this.#changed.fire();
   }
 

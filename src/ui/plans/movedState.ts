@@ -53,13 +53,13 @@ export function movedSince(before: SeenGuests, now: SeenGuests): string | null {
       return applyBlockerMessages.guestChanged({
         vmid,
         field: changed,
-        before: word(was[changed]),
-        after: word(is[changed]),
+        before: formatValue(was[changed]),
+        after: formatValue(is[changed]),
       });
   }
   return null;
 }
 
-function word(value: string | null): string {
+function formatValue(value: string | null): string {
   return value === null ? applyBlockerMessages.noValue() : plainText(value, 60);
 }

@@ -137,5 +137,5 @@ function openers({ index, label, diff, line, run }: PlanRow): Line {
           },
           link('openGuest', planPageMessages.guestLink()),
         ]),
-  ].flatMap((word, at) => (at === 0 ? [word] : [' · ', word]));
+  ].flatMap((part, at) => (at === 0 ? [part] : [' · ', part]));
 }

@@ -9,7 +9,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
-import { schedulerWords } from '../haStatus/haCards.ts';
+import { schedulerLabels } from '../haStatus/haCards.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 import type { PlacementPart } from './placementWords.ts';
@@ -85,7 +85,7 @@ function factsOf({ node, best, scheduler, failback, movement, isExact }: Placeme
       value: anew,
       hint: placementViewMessages.bestNodeHint(),
     },
-    { label: placementViewMessages.scheduling(), value: schedulerWords[scheduler] },
+    { label: placementViewMessages.scheduling(), value: schedulerLabels[scheduler] },
     {
       label: placementViewMessages.failback(),
       value:

@@ -197,7 +197,7 @@ function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: numbe
     names: [name],
     haystack: `${name}\n${entry.connection.name.toLowerCase()}`,
     states: [state.label.toLowerCase(), context.quorum.label.toLowerCase()],
-    cluster: clusterWords(entry),
+    cluster: clusterTerms(entry),
     node: null,
     tags: [],
     pool: null,
@@ -243,7 +243,7 @@ function candidateOf(
     states: [base.label, resource?.state, resource?.crmState, status, node?.haState, node?.status]
       .filter((word) => word !== null && word !== undefined)
       .map((word) => word.toLowerCase()),
-    cluster: clusterWords(entry),
+    cluster: clusterTerms(entry),
     node: (node?.name ?? resource?.node ?? guest?.node ?? storage?.node ?? null)?.toLowerCase() ?? null,
     tags: (guest?.tags ?? []).map((tag) => tag.toLowerCase()),
     pool: guest?.pool?.toLowerCase() ?? null,
@@ -252,7 +252,7 @@ function candidateOf(
   };
 }
 
-function clusterWords(entry: ClusterEntry): readonly string[] {
+function clusterTerms(entry: ClusterEntry): readonly string[] {
   return [
     entry.record.name.toLowerCase(),
     entry.record.key.toLowerCase(),
@@ -340,12 +340,12 @@ function toHit(
     });
   const named = model.node(id) ?? model.rule(id) ?? model.group(id);
   if (named === undefined) return undefined;
-  const kindWord = id.startsWith('node:')
+  const kindLabel = id.startsWith('node:')
     ? null
     : id.startsWith('rule:')
       ? treeMessages.haRule()
       : treeMessages.haGroup();
-  return hit(id, nameText(named.name), [cluster, kindWord, state.label], state, haStatus);
+  return hit(id, nameText(named.name), [cluster, kindLabel, state.label], state, haStatus);
 }
 
 function hit(

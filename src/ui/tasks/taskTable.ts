@@ -9,7 +9,7 @@ import { toConsoleId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
-import { taskState, taskWord } from '../guest/guestTasks.ts';
+import { taskState, taskName } from '../guest/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { momentText } from '../timeline/timeText.ts';
@@ -75,7 +75,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
   const subject = guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${guestLabel(guest)}`;
-  const what = `${taskWord(task.type)}${subject}`;
+  const what = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());
   const user = plainText(task.user ?? '', 80);
@@ -83,7 +83,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
     id: `task:${entry.connection.id}.${task.upid}`,
     about: guest === undefined ? null : guestId,
     tone: state.tone,
-    groups: { task: taskWord(task.type), node, cluster },
+    groups: { task: taskName(task.type), node, cluster },
     cells: {
       time: { text: momentText(startMs, nowMs), sort: startMs },
       task: { text: what },

@@ -5,14 +5,14 @@ import { commonMessages } from './commonMessages.ts';
 /** Formatting helpers for tree rows: descriptions, accessible labels, icons and badges. */
 
 /** Returns the label for a guest's type, or a generic one if the type was not reported. */
-export function guestKindWord(kind: Guest['kind']): string {
+export function guestKindLabel(kind: Guest['kind']): string {
   return { qemu: commonMessages.kindVm, lxc: commonMessages.kindContainer, unknown: commonMessages.guest }[
     kind
   ]();
 }
 
 /** The screen reader label of each tone; empty for neutral tones. */
-export const toneWords: Readonly<Record<Tone, string>> = {
+export const toneLabels: Readonly<Record<Tone, string>> = {
   fail: commonMessages.toneCritical(),
   unknown: commonMessages.unknown(),
   warn: commonMessages.toneWarning(),

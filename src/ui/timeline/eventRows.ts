@@ -5,7 +5,7 @@ import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { taskState, taskWord } from '../guest/guestTasks.ts';
+import { taskState, taskName } from '../guest/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
@@ -15,7 +15,7 @@ import { momentText } from './timeText.ts';
 /** Formats timeline events as table rows. */
 
 /** The labels of the event kinds, in the order in which the filter lists them. */
-export const kindWords: Readonly<Record<FleetEventKind, string>> = {
+export const kindLabels: Readonly<Record<FleetEventKind, string>> = {
   quorum: timelinePageMessages.quorum(),
   master: timelinePageMessages.master(),
   arming: timelinePageMessages.arming(),
@@ -81,7 +81,7 @@ export function stateAfter(event: FleetEvent): StateView {
       startS: event.atMs / 1000,
       endS: event.endMs === null ? null : event.endMs / 1000,
     });
-    const name = event.detail === null ? timelinePageMessages.task() : taskWord(event.detail);
+    const name = event.detail === null ? timelinePageMessages.task() : taskName(event.detail);
     return { ...withLabel(state, `${name}: ${state.label}`), sinceMs: null };
   }
   if (event.kind === 'reading' && event.from === null)
@@ -152,7 +152,7 @@ export function summaryRow(
   }: { readonly state: StateView; readonly change: string; readonly details: string },
 ): TableRow {
   const what = subjectText(event, nameOf);
-  const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindWords[event.kind];
+  const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindLabels[event.kind];
   return {
     id,
     about,

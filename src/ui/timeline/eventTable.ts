@@ -3,7 +3,7 @@ import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
 import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
-import { menuWords } from '../operations/unfitVerbs.ts';
+import { menuTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { requestedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';
@@ -59,9 +59,9 @@ export function eventTable({ model, choice, snapshot, nowMs }: TimelineFacts): T
   const menus = new Map<string, string>();
   /** Cached, because many events refer to the same record. */
   const unfitOf = (about: string): string => {
-    const words = menus.get(about) ?? menuWords(model, about);
-    menus.set(about, words);
-    return words;
+    const tags = menus.get(about) ?? menuTags(model, about);
+    menus.set(about, tags);
+    return tags;
   };
   const contextOf = (fed: FeedEvent, id: string, partOf: string | null): RowContext => {
     const { connectionId, event } = fed;

@@ -4,7 +4,7 @@ import type { Piece } from './strips.ts';
 /** Merges a guest's HA history and its run state history into one strip. */
 
 /** HA states that do not indicate whether the guest is running. */
-const leavesWordToGuest: ReadonlySet<string> = new Set([
+const passiveHaStates: ReadonlySet<string> = new Set([
   '',
   'started',
   'stopped',
@@ -36,9 +36,9 @@ export function guestPieces(ha: readonly Piece[], run: readonly Piece[]): Piece[
 function chosen(ha: Piece | undefined, run: Piece | undefined, lastedMs: number): Piece | undefined {
   if (ha === undefined || ha.state === null) return run;
   if (run === undefined || run.state === null) return ha;
-  if (isOutage.has(ha.word)) return { ...ha, state: { ...ha.state, tone: 'fail' } };
-  if (!leavesWordToGuest.has(ha.word)) return ha;
-  if (run.word === '') return ha;
-  if (ha.word === 'started' && run.word === 'stopped') return { ...run, state: startedButOff(0, lastedMs) };
+  if (isOutage.has(ha.rawState)) return { ...ha, state: { ...ha.state, tone: 'fail' } };
+  if (!passiveHaStates.has(ha.rawState)) return ha;
+  if (run.rawState === '') return ha;
+  if (ha.rawState === 'started' && run.rawState === 'stopped') return { ...run, state: startedButOff(0, lastedMs) };
   return run;
 }

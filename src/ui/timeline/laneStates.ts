@@ -3,7 +3,7 @@ import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
-import { resourceWordState } from '../../domain/states/haResourceStates.ts';
+import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
 import { stateView, unlistedState, withLabel } from '../../domain/states/states.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
@@ -23,7 +23,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
     case 'service':
       if (subject.startsWith('wanted:')) return requestedState(state);
       // During recovery the guest is no longer on its old node and not yet on a new one.
-      return onNode(resourceWordState(state, node), state === 'recovery' ? null : node);
+      return onNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
       if (state === 'nodeLost') return downWithNode(node);
       return onNode(guestState({ status: state, template: false }, { nodeLost: false }), node);

@@ -57,19 +57,19 @@ export interface Piece extends Span {
   /** `null` if the subject did not exist. */
   readonly state: StateView | null;
   /** The state as it was recorded; empty if it is unknown. */
-  readonly word: string;
+  readonly rawState: string;
   readonly node: string | null;
 }
 
 /** States that already describe an outage, and so remain valid while the node is offline. */
-const lossWords: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
+const outageStates: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
 
 /** Returns a subject's state intervals. The state is unknown while the subject's node was offline. */
 export function subjectIntervals(input: Pick<StripInput, 'window' | 'events' | 'current' | 'blindOn'>): Piece[] {
   let pieces = piecesOf(input);
   for (const [node, spans] of input.blindOn ?? [])
     for (const span of spans)
-      pieces = cover(pieces, span, notWatched, (piece) => piece.node === node && !lossWords.has(piece.word));
+      pieces = cover(pieces, span, notWatched, (piece) => piece.node === node && !outageStates.has(piece.rawState));
   return pieces;
 }
 
@@ -108,7 +108,7 @@ function piecesOf({ window, events, current }: Pick<StripInput, 'window' | 'even
       event.afterMs !== null && event.atMs - event.afterMs > sharpMs ? event.afterMs : event.atMs;
     pieces.push({ ...before, fromMs: atMs, toMs: sinceMs });
     if (sinceMs < event.atMs)
-      pieces.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, word: '', node: null });
+      pieces.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, rawState: '', node: null });
     atMs = event.atMs;
     before = pieceOf(event.to === null ? null : { ...event, state: event.to });
   }
@@ -117,9 +117,9 @@ function piecesOf({ window, events, current }: Pick<StripInput, 'window' | 'even
 }
 
 function pieceOf(recorded: RecordedState | null): Omit<Piece, keyof Span> {
-  if (recorded === null) return { state: notReported, word: '', node: null };
+  if (recorded === null) return { state: notReported, rawState: '', node: null };
   const { state, node } = recorded;
-  return { state: state === 'removed' ? null : formatRecordedState(recorded), word: state, node };
+  return { state: state === 'removed' ? null : formatRecordedState(recorded), rawState: state, node };
 }
 
 function clip<T extends Span>(piece: T, window: Span): T {

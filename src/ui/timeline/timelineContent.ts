@@ -13,7 +13,7 @@ import { buttons, listChoice, liveTable, ownButton, section, text } from '../pag
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { PageContent, TableSource } from '../pages/consolePage.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { kindWords } from './eventRows.ts';
+import { kindLabels } from './eventRows.ts';
 import type { TimelineFacts } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
 import type { Span } from './strips.ts';
@@ -29,7 +29,7 @@ import { axisMarks, momentText } from './timeText.ts';
 
 /** Lays out the timeline page. */
 
-const rangeWords: Readonly<Record<TimelineRange, string>> = {
+const rangeLabels: Readonly<Record<TimelineRange, string>> = {
   tenMinutes: timelinePageMessages.lastTenMinutes(),
   hour: timelinePageMessages.lastHour(),
   sixHours: timelinePageMessages.lastSixHours(),
@@ -52,7 +52,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
       ? timelinePageMessages.unknownCluster()
       : nameOf(only)
     : commonMessages.allClusters();
-  const range = rangeWords[choice.range];
+  const range = rangeLabels[choice.range];
   const subtitle =
     choice.guest === null
       ? timelinePageMessages.subtitle({ scope, range })
@@ -77,9 +77,9 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         name: 'kind',
         legend: timelinePageMessages.eventTypes(),
         form: 'several',
-        options: (Object.keys(kindWords) as FleetEventKind[]).map((kind) => ({
+        options: (Object.keys(kindLabels) as FleetEventKind[]).map((kind) => ({
           value: kind,
-          label: kindWords[kind],
+          label: kindLabels[kind],
           isChosen: choice.kinds.includes(kind),
         })),
       },
@@ -165,7 +165,7 @@ function rangeChoice({ range }: TimelineChoice): ChoicesBlock {
     'range',
     commonMessages.timeRange(),
     range,
-    timelineRanges.map((value) => ({ value, label: rangeWords[value] })),
+    timelineRanges.map((value) => ({ value, label: rangeLabels[value] })),
   );
 }
 

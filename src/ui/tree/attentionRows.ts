@@ -2,7 +2,7 @@ import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { badgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
+import { badgeLetter, spoken, threeFacts, toneLabels } from '../text/rowWords.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberPlace, memberRow } from './memberRows.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -45,7 +45,7 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
       icon: alarm.icon,
       tone: alarm.tone,
       badgeLetter: badgeLetter(alarm.tone, false),
-      accessibleLabel: spoken([row.label, description, toneWords[alarm.tone]]),
+      accessibleLabel: spoken([row.label, description, toneLabels[alarm.tone]]),
     },
   };
 }

@@ -123,7 +123,7 @@ function rollUp(
   const memory = offered.length === 0 ? [treeMessages.lastKnown()] : [];
   const mentioned = isOld
     ? memory
-    : tally.buckets.filter(({ tone }) => toneRank[tone] >= 2).map(({ word, count }) => `${count} ${word}`);
+    : tally.buckets.filter(({ tone }) => toneRank[tone] >= 2).map(({ category: word, count }) => `${count} ${word}`);
   const own = isOld && tally.total > 0 ? 'unknown' : tally.worst;
   const tone = (droppedRows > 0 || hidden !== null) && toneRank[own] < toneRank.unknown ? 'unknown' : own;
   return {

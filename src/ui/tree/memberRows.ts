@@ -9,11 +9,11 @@ import {
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
-import { differsFromRequested, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
-import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
-import { groupWords, ruleWords } from '../../domain/states/placementStates.ts';
+import { nodeRowLabel, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
@@ -21,7 +21,7 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { offTags } from '../operations/offWords.ts';
 import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestKindWord } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowWords.ts';
 import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
@@ -89,7 +89,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const failover = isListed ? null : failoverOf(model, entry, id);
   const steps = failover === null ? [] : countdownFacts(failover, place.nowMs);
   const status = isListed
-    ? bareNodeWord(node, state)
+    ? nodeRowLabel(node, state)
     : { text: stateText(state, place.nowMs, lost ? 'stopwatch' : 'age'), accessibleText: state.label };
   const lrm =
     node.lrm === null
@@ -112,7 +112,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
       label: nameText(node.name),
       facts,
       contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: commonMessages.node(),
+      kindLabel: commonMessages.node(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };
@@ -134,7 +134,7 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
   const leading = leadingRecord(model, id);
   const base = memberBase(model, leading, place);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
-  const requested = wantedWord(resource);
+  const requested = requestedStateOf(resource);
   const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const saysNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
@@ -156,7 +156,7 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
-      kindWord: asGuest === undefined ? treeMessages.haResource() : guestKindWord(asGuest.kind),
+      kindLabel: asGuest === undefined ? treeMessages.haResource() : guestKindLabel(asGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
     }),
   };
@@ -177,7 +177,7 @@ function guestRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
       label: guestLabel(guest),
       facts: [stateText(state, place.nowMs), guest.node === null ? null : nameText(guest.node), managed],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForGuest(guest), ...offTags(model, id)])}`,
-      kindWord: guestKindWord(guest.kind),
+      kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
     }),
   };
@@ -194,7 +194,7 @@ function storageRow(model: FleetModel, id: string, place: MemberPlace): Rendered
       label: storageLabel(storage),
       facts: [base.state.label, freeText(storage), storage.node === null ? treeMessages.shared() : null],
       contextValue: `storage${base.demo}`,
-      kindWord: commonMessages.storage(),
+      kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),
   };
@@ -212,11 +212,11 @@ function ruleRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
       label: nameText(rule.name),
       facts: [
         quiet ? null : base.state.label,
-        ruleWords(rule),
+        describeRule(rule),
         treeMessages.resourceCount({ count: rule.resources.length }),
       ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: treeMessages.haRule(),
+      kindLabel: treeMessages.haRule(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };
@@ -234,7 +234,7 @@ function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
       label: nameText(group.name),
       facts: [
         quiet ? null : base.state.label,
-        groupWords(group),
+        describeGroup(group),
         group.nofailback === null
           ? treeMessages.failbackNotReported()
           : group.nofailback
@@ -242,7 +242,7 @@ function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
             : null,
       ],
       contextValue: `group${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: treeMessages.haGroup(),
+      kindLabel: treeMessages.haGroup(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };

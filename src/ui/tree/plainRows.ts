@@ -5,7 +5,7 @@ import { toRow } from './treeRowParts.ts';
 /** Creates a placeholder row, such as "loading", "empty", "not supported", "failed" or "more". */
 export function noteRow(
   id: string,
-  words: {
+  options: {
     readonly label: string;
     readonly tone: Tone;
     readonly icon: string;
@@ -16,16 +16,16 @@ export function noteRow(
 ): TreeRow {
   return toRow({
     id,
-    label: words.label,
+    label: options.label,
     facts: [],
-    icon: words.icon,
-    tone: words.tone,
+    icon: options.icon,
+    tone: options.tone,
     isMemory: false,
-    contextValue: words.contextValue ?? 'row',
+    contextValue: options.contextValue ?? 'row',
     collapsible: 'none',
-    kindWord: '',
-    clusterName: words.clusterName ?? null,
-    open: words.open ?? null,
+    kindLabel: '',
+    clusterName: options.clusterName ?? null,
+    open: options.open ?? null,
   });
 }
 
@@ -49,7 +49,7 @@ export function categoryRow(
     isMemory,
     contextValue: 'category',
     collapsible,
-    kindWord: '',
+    kindLabel: '',
     clusterName,
     open: null,
   });

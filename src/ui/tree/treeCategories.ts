@@ -4,7 +4,7 @@ import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
-import { missingRightFor, missingRightWords } from '../../ha/checks/hiddenParts.ts';
+import { missingRightFor, describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
 import { noteRow } from './plainRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -21,7 +21,7 @@ export const categoryNames = [
 ] as const;
 export type CategoryName = (typeof categoryNames)[number];
 
-interface CategoryWords {
+interface CategoryDefinition {
   readonly label: string;
   readonly kind: MemberKind | null;
   readonly section: SectionName;
@@ -29,7 +29,7 @@ interface CategoryWords {
   readonly loading: string;
 }
 
-export const categories: Readonly<Record<CategoryName, CategoryWords>> = {
+export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
   attention: { label: treeMessages.needsAttention(), kind: null, section: 'status', empty: '', loading: '' },
   nodes: {
     label: treeMessages.nodes(),
@@ -139,7 +139,7 @@ function failureLabel(cluster: Cluster, name: CategoryName, lastReadMs: number |
     time === null
       ? treeMessages.categoryForbidden({ category })
       : treeMessages.categoryForbiddenSince({ category, time }),
-    right === null ? null : missingRightWords(right),
+    right === null ? null : describeMissingPrivilege(right),
   );
 }
 
@@ -151,14 +151,14 @@ export function renderNote(
   name: CategoryName,
   toConsoleTime: (serverMs: number) => number,
 ): TreeRow {
-  const words = categories[name];
+  const category = categories[name];
   const clusterName = cluster.name;
   switch (kind) {
     case 'reading':
-      return noteRow(id, { label: words.loading, tone: 'busy', icon: 'sync', clusterName });
+      return noteRow(id, { label: category.loading, tone: 'busy', icon: 'sync', clusterName });
     case 'empty':
       return noteRow(id, {
-        label: words.empty,
+        label: category.empty,
         tone: 'off',
         icon: 'dash',
         clusterName,
@@ -167,7 +167,7 @@ export function renderNote(
     case 'hidden': {
       const right = hiddenIn(cluster, name);
       return noteRow(id, {
-        label: right === null ? words.empty : missingRightWords(right),
+        label: right === null ? category.empty : describeMissingPrivilege(right),
         tone: 'unknown',
         icon: 'key',
         clusterName,
@@ -176,14 +176,14 @@ export function renderNote(
     }
     case 'notOffered':
       return noteRow(id, {
-        label: treeMessages.categoryNotSupported({ category: words.label }),
+        label: treeMessages.categoryNotSupported({ category: category.label }),
         tone: 'off',
         icon: 'circle-slash',
         clusterName,
         contextValue: 'row+notOffered',
       });
     case 'failed': {
-      const { readAtMs } = cluster.sections[words.section];
+      const { readAtMs } = cluster.sections[category.section];
       return noteRow(id, {
         label: failureLabel(cluster, name, readAtMs === null ? null : toConsoleTime(readAtMs)),
         tone: 'unknown',
@@ -195,7 +195,7 @@ export function renderNote(
     case 'notUnderstood':
       return noteRow(id, {
         label: treeMessages.categoryDroppedRows({
-          category: words.label,
+          category: category.label,
           count: notUnderstood(cluster, name),
         }),
         tone: 'unknown',
@@ -205,7 +205,7 @@ export function renderNote(
       });
     case 'notRead':
       return noteRow(id, {
-        label: treeMessages.categoryNotReported({ category: words.label }),
+        label: treeMessages.categoryNotReported({ category: category.label }),
         tone: 'unknown',
         icon: 'question',
         clusterName,

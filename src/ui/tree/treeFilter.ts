@@ -14,7 +14,7 @@ export function isFiltering(filter: TreeFilter): boolean {
 }
 
 /** Lists the active criteria of a filter: `"db", problems only`. */
-function filterWords(filter: TreeFilter): string {
+function describeFilter(filter: TreeFilter): string {
   return [
     filter.text.trim() === '' ? null : `"${filter.text.trim()}"`,
     filter.problemsOnly ? treeMessages.filterProblems() : null,
@@ -27,7 +27,7 @@ function filterWords(filter: TreeFilter): string {
 
 /** Describes the active filter and the number of matching rows. */
 export function filterMessage(filter: TreeFilter, shown: number, total: number): string {
-  return treeMessages.filterSummary({ filter: filterWords(filter), shown, total });
+  return treeMessages.filterSummary({ filter: describeFilter(filter), shown, total });
 }
 
 /** Returns the searchable text of a record, in lowercase. */
@@ -73,7 +73,7 @@ export function matchesFilter(
 }
 
 /** Splits a filter's text into lowercase search terms. */
-export function filterWordList(filter: TreeFilter): string[] {
+export function filterTerms(filter: TreeFilter): string[] {
   return filter.text
     .toLowerCase()
     .split(/\s+/)

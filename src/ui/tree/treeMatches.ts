@@ -1,7 +1,7 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/judgement.ts';
 import { partnersOf, rowOf } from './guestPairs.ts';
-import { emptyFilter, filterWordList, isFiltering, matchesFilter } from './treeFilter.ts';
+import { emptyFilter, filterTerms, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';
 
 /** The set of rows that match the tree's filter, updated incrementally. */
@@ -22,7 +22,7 @@ export class TreeMatches {
 
   set filter(filter: TreeFilter) {
     this.#filter = filter;
-    this.#words = filterWordList(filter);
+    this.#words = filterTerms(filter);
     this.#matching = isFiltering(filter) ? this.#all() : null;
   }
 

@@ -1,5 +1,5 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { badgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
+import { badgeLetter, spoken, threeFacts, toneLabels } from '../text/rowWords.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
@@ -29,7 +29,7 @@ export interface RowParts {
   readonly isMemory: boolean;
   readonly contextValue: string;
   readonly collapsible: TreeRow['collapsible'];
-  readonly kindWord: string;
+  readonly kindLabel: string;
   readonly clusterName: string | null;
   readonly open: RowTarget | null;
 }
@@ -52,10 +52,10 @@ export function toRow(parts: RowParts): TreeRow {
     collapsible: parts.collapsible,
     accessibleLabel: spoken([
       parts.label,
-      parts.kindWord,
+      parts.kindLabel,
       describe('accessibleText', ', '),
       parts.spokenFact ?? null,
-      toneWords[parts.tone],
+      toneLabels[parts.tone],
       parts.clusterName === null ? null : treeMessages.accessibleCluster({ cluster: parts.clusterName }),
       parts.isMemory ? treeMessages.accessibleStale() : null,
     ]),

@@ -17,17 +17,17 @@ import { connectionStateView, sectionStateView, tlsState } from '../../domain/st
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { crmState } from '../../domain/states/haResourceStates.ts';
 import { watchdogState } from '../../domain/states/haStackStates.ts';
-import { ruleWords } from '../../domain/states/placementStates.ts';
+import { describeRule } from '../../domain/states/placementStates.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { missingRightWords } from '../../ha/checks/hiddenParts.ts';
+import { describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
 import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../haStatus/haTableMessages.ts';
-import { resourceWords } from '../haStatus/resourceWords.ts';
+import { resourceConfigCells } from '../haStatus/resourceWords.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { lockReason } from '../operations/lockReason.ts';
 import { offSentences } from '../operations/offWords.ts';
@@ -36,7 +36,7 @@ import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
-import { guestKindWord } from '../text/rowWords.ts';
+import { guestKindLabel } from '../text/rowWords.ts';
 import { guestInRow, leadingRecord } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -162,15 +162,15 @@ function clusterLines(
     [haStatusMessages.guestStorage(), roomText(storage)],
     [treeTooltipMessages.proxmoxVersion(), cluster.pveVersion],
     [treeTooltipMessages.duplicateOf(), cluster.duplicateOf ?? undefined],
-    [treeTooltipMessages.missingPrivileges(), hiddenWords(cluster)],
+    [treeTooltipMessages.missingPrivileges(), missingPrivilegesText(cluster)],
     [treeTooltipMessages.data(), stateText(context.freshness, nowMs)],
   ];
 }
 
 /** Describes what the token cannot see, and which privileges it lacks. */
-function hiddenWords({ missingRights }: Cluster): string | undefined {
-  const words = (missingRights ?? []).map(missingRightWords);
-  return words.length === 0 ? undefined : words.join(' ');
+function missingPrivilegesText({ missingRights }: Cluster): string | undefined {
+  const texts = (missingRights ?? []).map(describeMissingPrivilege);
+  return texts.length === 0 ? undefined : texts.join(' ');
 }
 
 function votesFrom(cluster: Cluster): string | undefined {
@@ -218,7 +218,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   const rule = model.rule(id);
   if (rule !== undefined) {
     return [
-      [haTableMessages.constraint(), ruleWords(rule)],
+      [haTableMessages.constraint(), describeRule(rule)],
       [treeTooltipMessages.resources(), rule.resources.slice(0, 20).join(', ')],
       [haTableMessages.strict(), rule.kind === 'resourceAffinity' ? undefined : flagCell(rule.strict).text],
       [commonMessages.comment(), rule.comment ?? undefined],
@@ -242,7 +242,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
 
 function guestLines(guest: Guest): FactLine[] {
   return [
-    [commonMessages.type(), guestKindWord(guest.kind)],
+    [commonMessages.type(), guestKindLabel(guest.kind)],
     [
       treeTooltipMessages.lock(),
       guest.lock === null ? undefined : `${guest.lock}. ${lockReason(guest.lock)}`,
@@ -300,7 +300,7 @@ function resourceLines(
   nowMs: number,
 ): FactLine[] {
   const rules = model.rulesNaming(clusterId, resource.sid).map(({ name }) => name);
-  const { requestState, restarts, moves, failback } = resourceWords(model, clusterId, resource);
+  const { requestState, restarts, moves, failback } = resourceConfigCells(model, clusterId, resource);
   return [
     [haTableMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],

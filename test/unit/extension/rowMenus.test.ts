@@ -4,7 +4,7 @@ import { withOperationMenus } from '../../../scripts/lib/verbMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
 import { operationLabels } from '../../../src/domain/text/verbWords.ts';
-import { menuWords, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
+import { menuTags, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
 import { openModel } from '../ui/support.ts';
@@ -125,7 +125,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
       isOffered: true,
       me: person,
     });
-    const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuWords(model, id)];
+    const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuTags(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
       const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
         const { enablement = '' } =

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
-import { taskState, taskWord } from '../../../src/ui/guest/guestTasks.ts';
+import { taskState, taskName } from '../../../src/ui/guest/guestTasks.ts';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
@@ -57,7 +57,7 @@ describe('failed tasks', () => {
     const [row] = table(page).rows;
     assert.deepEqual(
       [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
-      [`${taskWord('vzdump')} 101 guest-101`, taskState(task, 0).label, 'prod', '1m'],
+      [`${taskName('vzdump')} 101 guest-101`, taskState(task, 0).label, 'prod', '1m'],
     );
     assertIncludes(row?.cells.result?.text, 'job errors');
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid });

@@ -103,12 +103,12 @@ describe('the maintenance report', () => {
       drainFigures(drain({ left: null, underway: 0, stuck: null })),
       drainStatusMessages.remainingUnknown(),
     );
-    const words = (state: DrainProgress['state']): string | null => drainSentence(drain({ state }), 'pve3');
-    assert.equal(words('inUse'), null);
-    assert.equal(words('drained'), drainStatusMessages.drained({ node: 'pve3' }));
-    assert.equal(words('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
-    assert.equal(words('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
-    assert.equal(words('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
+    const statusText = (state: DrainProgress['state']): string | null => drainSentence(drain({ state }), 'pve3');
+    assert.equal(statusText('inUse'), null);
+    assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
+    assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
+    assert.equal(statusText('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
+    assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
     const [first, ...others] = pictureWith().nodes;
     const off = page(
       {

@@ -8,7 +8,7 @@ import type { Banner, TableModel } from '../../../src/contract/panels.ts';
 import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../src/domain/states/haResourceStateMessages.ts';
-import { resourceWordState } from '../../../src/domain/states/haResourceStates.ts';
+import { resourceStateByName } from '../../../src/domain/states/haResourceStates.ts';
 import { haStackStateMessages } from '../../../src/domain/states/haStackStateMessages.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
@@ -133,20 +133,20 @@ describe('the timeline of a cluster that is not connected', () => {
 });
 
 describe('event descriptions', () => {
-  const word = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
+  const changeOf = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
 
   it('name the previous and the new state', () => {
-    assert.equal(word({}), `${online} → ${offline}`);
+    assert.equal(changeOf({}), `${online} → ${offline}`);
     assert.equal(
-      word({ kind: 'fencing', from: 'offline', to: 'fence' }),
+      changeOf({ kind: 'fencing', from: 'offline', to: 'fence' }),
       `${offline} → ${recordedStateMessages.fencing()}`,
     );
     assert.equal(
-      word({ kind: 'quorum', subject: 'quorum', from: 'quorate', to: 'notQuorate' }),
+      changeOf({ kind: 'quorum', subject: 'quorum', from: 'quorate', to: 'notQuorate' }),
       `${recordedStateMessages.quorate()} → ${recordedStateMessages.noQuorum()}`,
     );
     assert.equal(
-      word({
+      changeOf({
         kind: 'service',
         subject: 'vm:101',
         from: 'fence',
@@ -157,7 +157,7 @@ describe('event descriptions', () => {
       `${onNode(haResourceStateMessages.awaitingFencing(), 'pve3')} → ${onNode(haResourceStateMessages.started(), 'pve1')}`,
     );
     assert.equal(
-      word({
+      changeOf({
         kind: 'master',
         subject: 'master',
         from: 'active',
@@ -168,11 +168,11 @@ describe('event descriptions', () => {
       ['pve1', 'pve2'].map((node) => recordedStateMessages.master({ node })).join(' → '),
     );
     assert.equal(
-      word({ kind: 'guest', subject: 'guest:104', from: null, to: 'stopped', node: 'pve1' }),
+      changeOf({ kind: 'guest', subject: 'guest:104', from: null, to: 'stopped', node: 'pve1' }),
       timelinePageMessages.newState({ state: onNode(guestStateMessages.stopped(), 'pve1') }),
     );
     assert.equal(
-      word({
+      changeOf({
         kind: 'service',
         subject: 'vm:101',
         to: 'removed',
@@ -183,15 +183,15 @@ describe('event descriptions', () => {
       `${onNode(haResourceStateMessages.started(), 'pve1')} → ${recordedStateMessages.removedFromHa()}`,
     );
     assert.equal(
-      word({ kind: 'arming', subject: 'arming', from: 'armed', to: 'disarmed' }),
+      changeOf({ kind: 'arming', subject: 'arming', from: 'armed', to: 'disarmed' }),
       `${armed} → ${haStackStateMessages.disarmed()}`,
     );
     assert.equal(
-      word({ kind: 'service', subject: 'wanted:vm:101', from: 'started', to: 'disabled', node: null }),
+      changeOf({ kind: 'service', subject: 'wanted:vm:101', from: 'started', to: 'disabled', node: null }),
       ['started', 'disabled'].map((state) => recordedStateMessages.requested({ state })).join(' → '),
     );
     assert.equal(
-      word({ kind: 'node', subject: 'lrm:pve3', from: 'active', to: 'restarting' }),
+      changeOf({ kind: 'node', subject: 'lrm:pve3', from: 'active', to: 'restarting' }),
       [haStackStateMessages.lrmActive(), haStackStateMessages.lrmRestartingShort()]
         .map((state) => recordedStateMessages.lrm({ state }))
         .join(' → '),
@@ -200,35 +200,35 @@ describe('event descriptions', () => {
 
   it('do not present missing data as a state of the cluster', () => {
     assert.equal(
-      word({ kind: 'reading', subject: 'reading', from: 'read', to: 'lost' }),
+      changeOf({ kind: 'reading', subject: 'reading', from: 'read', to: 'lost' }),
       recordedStateMessages.noResponse(),
     );
     assert.equal(
-      word({ kind: 'reading', subject: 'reading', from: null, to: 'read' }),
+      changeOf({ kind: 'reading', subject: 'reading', from: null, to: 'read' }),
       recordedStateMessages.recordingStarted(),
     );
     assert.equal(
-      word({ from: 'online', to: 'unseen' }),
+      changeOf({ from: 'online', to: 'unseen' }),
       `${online} → ${recordedStateMessages.unreachable()}`,
     );
-    assert.match(word({ from: 'online', to: 'xyz' }), /xyz/);
-    assert.match(word({ kind: 'unknown', subject: 'weather', from: 'sun', to: 'rain' }), /rain/);
+    assert.match(changeOf({ from: 'online', to: 'xyz' }), /xyz/);
+    assert.match(changeOf({ kind: 'unknown', subject: 'weather', from: 'sun', to: 'rain' }), /rain/);
   });
 
   it("give a task's name and result", () => {
     const task = { kind: 'task', subject: 'task:UPID', from: null, vmid: 101, detail: 'qmigrate' } as const;
     const migrate = guestTaskMessages.migrate();
     assert.equal(
-      word({ ...task, to: 'OK', endMs: builtAtMs }),
+      changeOf({ ...task, to: 'OK', endMs: builtAtMs }),
       `${migrate}: ${runStateMessages.completed()}`,
     );
-    assert.equal(word({ ...task, to: null }), `${migrate}: ${runStateMessages.running()}`);
+    assert.equal(changeOf({ ...task, to: null }), `${migrate}: ${runStateMessages.running()}`);
     assert.equal(
-      word({ ...task, to: null, endMs: builtAtMs }),
+      changeOf({ ...task, to: null, endMs: builtAtMs }),
       `${migrate}: ${runStateMessages.outcomeUnknown()}`,
     );
     assert.equal(
-      word({ ...task, to: 'no such node', endMs: builtAtMs }),
+      changeOf({ ...task, to: 'no such node', endMs: builtAtMs }),
       `${migrate}: ${guestTaskMessages.failed({ error: 'no such node' })}`,
     );
     assert.equal(
@@ -465,7 +465,7 @@ describe('timeline page', () => {
         `${runningOn('pve3')} 60-40`,
         `${downWith('pve3')} 40-38`,
         `${onNode(haResourceStateMessages.awaitingFencing(), 'pve3')} 38-36`,
-        `${resourceWordState('recovery', null).label} 36-34`,
+        `${resourceStateByName('recovery', null).label} 36-34`,
         `${haResourceStateMessages.justStarted()} 34-33.9`,
         `${runningOn('pve1')} 33.9-0`,
       ]);
@@ -490,10 +490,10 @@ describe('timeline page', () => {
     only(bench).change({
       guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],
     });
-    const words = await menu();
+    const tags = await menu();
     // A stopped guest cannot be shut down, and a locked one cannot be started.
-    for (const word of ['shutdown', 'off_guests', 'why_locked']) assert.ok(words.includes(word), word);
-    assert.ok(!words.includes('unlock') && !words.includes('start'));
+    for (const changeOf of ['shutdown', 'off_guests', 'why_locked']) assert.ok(tags.includes(changeOf), changeOf);
+    assert.ok(!tags.includes('unlock') && !tags.includes('start'));
   });
 
   it("links each row's context menu to its record, unless the record no longer exists", async () => {

@@ -19,7 +19,7 @@ const pattern = (form: RegExp, expected: string): OptionForm => ({
   takes: (value) => form.test(value),
   expected,
 });
-const words = (...list: readonly string[]): OptionForm => ({
+const oneOf = (...list: readonly string[]): OptionForm => ({
   takes: (value) => list.includes(value),
   expected: list.length === 1 ? String(list[0]) : deviceOptionMessages.oneOf({ values: list.join(', ') }),
 });
@@ -64,7 +64,7 @@ const volume: Forms = {
   file: any,
   volume: any,
   size: any,
-  format: words('raw', 'qcow2', 'vmdk', 'qcow', 'qed', 'cloop'),
+  format: oneOf('raw', 'qcow2', 'vmdk', 'qcow', 'qed', 'cloop'),
 };
 
 /**
@@ -73,17 +73,17 @@ const volume: Forms = {
  */
 const drive: Forms = {
   ...volume,
-  aio: words('native', 'threads', 'io_uring'),
+  aio: oneOf('native', 'threads', 'io_uring'),
   backup: flag,
-  cache: words('none', 'writethrough', 'writeback', 'unsafe', 'directsync'),
+  cache: oneOf('none', 'writethrough', 'writeback', 'unsafe', 'directsync'),
   detect_zeroes: flag,
-  discard: words('ignore', 'on'),
-  media: words('cdrom', 'disk'),
+  discard: oneOf('ignore', 'on'),
+  media: oneOf('cdrom', 'disk'),
   replicate: flag,
-  rerror: words('ignore', 'report', 'stop'),
+  rerror: oneOf('ignore', 'report', 'stop'),
   serial: pattern(/^[-%\w.!~*'()]{0,60}$/, deviceOptionMessages.serial()),
   shared: flag,
-  werror: words('enospc', 'ignore', 'report', 'stop'),
+  werror: oneOf('enospc', 'ignore', 'report', 'stop'),
   ...throttle,
 };
 const ssd = { ssd: flag };
@@ -124,18 +124,18 @@ const byBus: Readonly<Record<string, Forms>> = {
   ide: { ...drive, ...ssd, ...wwn },
   efidisk: {
     ...volume,
-    efitype: words('2m', '4m'),
-    'ms-cert': words('2011', '2023', '2023w', '2023k'),
+    efitype: oneOf('2m', '4m'),
+    'ms-cert': oneOf('2011', '2023', '2023w', '2023k'),
     'pre-enrolled-keys': flag,
   },
-  tpmstate: { ...volume, version: words('v1.2', 'v2.0') },
+  tpmstate: { ...volume, version: oneOf('v1.2', 'v2.0') },
   rootfs,
   mp: { ...rootfs, backup: flag, mp: mountPath },
 };
 
 const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
   qemu: {
-    model: words(...nicModels),
+    model: oneOf(...nicModels),
     ...Object.fromEntries(nicModels.map((model) => [model, mac])),
     macaddr: mac,
     bridge,
@@ -168,7 +168,7 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
     rate: decimal(),
     tag,
     trunks: pattern(/^\d+(?:;\d+)*$/, deviceOptionMessages.list({ example: '2;10' })),
-    type: words('veth'),
+    type: oneOf('veth'),
   },
 };
 

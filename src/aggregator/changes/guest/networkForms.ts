@@ -52,7 +52,7 @@ const isV6 = (text: string): boolean => isIPv6(text) && isAddress(text);
 const dnsName = /^(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?(?:\.|$))+$/;
 
 /** Keywords that are valid in place of an address, by option. */
-const addressWords: Readonly<Record<string, readonly string[]>> = {
+const addressKeywords: Readonly<Record<string, readonly string[]>> = {
   ip: ['dhcp', 'manual'],
   ip6: ['auto', 'dhcp', 'manual'],
 };
@@ -78,7 +78,7 @@ function addressFaults(text: string): string[] {
     ['ip6', isV6, '2001:db8::5/64'],
   ] as const) {
     const value = pairs.get(name);
-    if (value === undefined || addressWords[name]?.includes(value) === true) continue;
+    if (value === undefined || addressKeywords[name]?.includes(value) === true) continue;
     const [address = '', prefix, ...rest] = value.split('/');
     if (isRight(address) && prefix === undefined)
       faults.push(guestSettingMessages.prefixMissing({ address: value, example }));
@@ -93,7 +93,7 @@ function addressFaults(text: string): string[] {
     if (value === undefined) continue;
     if (!isRight(value)) faults.push(guestSettingMessages.invalidGateway({ address: value }));
     const address = pairs.get(beside);
-    if (address === undefined || addressWords[beside]?.includes(address) === true)
+    if (address === undefined || addressKeywords[beside]?.includes(address) === true)
       faults.push(
         address === undefined
           ? guestSettingMessages.gatewayWithoutAddress({ gateway: value, option: beside })

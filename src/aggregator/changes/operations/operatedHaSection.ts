@@ -22,21 +22,21 @@ export interface OperatedSection<Entry> extends Subject {
 }
 
 interface SectionForm<Entry> {
-  readonly word: 'group' | 'rule';
+  readonly sectionType: 'group' | 'rule';
   readonly path: string;
   readonly parse: (rows: readonly unknown[]) => readonly Entry[];
   readonly nameOf: (entry: Entry) => string;
 }
 
 function sections<Entry extends { readonly digest: string | null }>({
-  word,
+  sectionType,
   path,
   parse,
   nameOf,
 }: SectionForm<Entry>): SubjectKind<OperatedSection<Entry>> {
   return {
     permission: 'manage_ha',
-    label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: word, name })),
+    label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: sectionType, name })),
     async read(api, { name }) {
       if (name === null) return null;
       const [facts, rows] = await Promise.all([new ClusterProbe(api).facts(), readRows(api, path)]);
@@ -49,10 +49,10 @@ function sections<Entry extends { readonly digest: string | null }>({
         name,
         state: entry === null ? 'missing' : 'there',
         statusText: (entry === null ? haStepMessages.sectionMissing : haStepMessages.sectionExists)({
-          section: word,
+          section: sectionType,
           name,
         }),
-        target: `${word}/${name}`,
+        target: `${sectionType}/${name}`,
         entry,
         digest: entries[0]?.digest ?? null,
         isOffered: rows !== null,
@@ -77,7 +77,7 @@ async function readRows(api: ClusterApi, path: string): Promise<readonly unknown
 
 /** Groups of Proxmox VE 8. */
 export const haGroups = sections<PveHaGroup>({
-  word: 'group',
+  sectionType: 'group',
   path: '/cluster/ha/groups',
   parse: (rows) => parsePveRows(pveHaGroup, rows).rows,
   nameOf: ({ group }) => group,
@@ -85,7 +85,7 @@ export const haGroups = sections<PveHaGroup>({
 
 /** Rules of Proxmox VE 9. */
 export const haRules = sections<PveHaRule>({
-  word: 'rule',
+  sectionType: 'rule',
   path: '/cluster/ha/rules',
   parse: (rows) => parsePveRows(pveHaRule, rows).rows,
   nameOf: ({ rule }) => rule,

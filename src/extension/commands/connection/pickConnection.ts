@@ -7,7 +7,7 @@ import { OperatorError, rowIdOf } from '../commandRegistry.ts';
 
 /** Determines which connection a command applies to. */
 
-const kindWords: Readonly<Record<ConnectionSetting['kind'], string>> = {
+const kindLabels: Readonly<Record<ConnectionSetting['kind'], string>> = {
   demo: connectionSetupMessages.kindDemo(),
   proxmox: connectionSetupMessages.kindProxmox(),
   aggregator: connectionSetupMessages.kindAggregator(),
@@ -28,7 +28,7 @@ export async function pickConnection(
     throw new OperatorError(connectionSetupMessages.notApplicable());
   if (candidates.length <= 1) return candidates[0];
   const chosen = await chooseOne(
-    candidates.map((setting) => ({ label: setting.name, description: kindWords[setting.kind], setting })),
+    candidates.map((setting) => ({ label: setting.name, description: kindLabels[setting.kind], setting })),
     { placeHolder: placeholder },
   );
   return chosen?.setting;

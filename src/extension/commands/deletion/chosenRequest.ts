@@ -5,7 +5,7 @@ import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
 import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.ts';
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import { wordsOf } from '../../../ui/changes/requestWords.ts';
+import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { chooseOne } from '../../pick.ts';
@@ -95,7 +95,7 @@ export async function chooseAddress(
       .filter((request) => decision === null || allowanceOf(request, decision)?.allowed === true)
       .map((request) => ({
         label: guestLabel(request),
-        description: `${connectionName} · ${wordsOf(request).name()} · ${deletionState(request).label}`,
+        description: `${connectionName} · ${actionMessagesOf(request).name()} · ${deletionState(request).label}`,
         address: { connectionId, requestId: request.id },
       })),
   );

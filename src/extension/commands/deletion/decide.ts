@@ -11,7 +11,7 @@ import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
 import { endSentence } from '../../../ui/changes/deletionStates.ts';
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
-import { wordsOf } from '../../../ui/changes/requestWords.ts';
+import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -43,7 +43,7 @@ export async function approveDeletion(views: WriteViews, argument: unknown, all:
   if (chosen === undefined) return;
   if (!(await confirmed(approveConfirmation(chosen.request, serverNowOf(views, chosen.address))))) return;
   await send(views, chosen, (intent) => intent.approveDeletion(chosen.request.id, targetOf(chosen.request)));
-  void showInfo(wordsOf(chosen.request).approvedNotification({ guest: guestLabel(chosen.request) }));
+  void showInfo(actionMessagesOf(chosen.request).approvedNotification({ guest: guestLabel(chosen.request) }));
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
@@ -57,7 +57,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
   const { request, address } = chosen;
   await send(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
   const seen = watchEnd(views, address);
-  const watched = await watchWithProgress(wordsOf(request).progress({ guest: guestLabel(request) }), {
+  const watched = await watchWithProgress(actionMessagesOf(request).progress({ guest: guestLabel(request) }), {
     who: guestLabel(request),
     ended: seen.ended,
     task: () => {
@@ -65,7 +65,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
       return now === undefined ? null : taskOfRequest(address.connectionId, now);
     },
     progress: {
-      read: () => ({ words: views.poller.snapshot(address.connectionId)?.failure ?? '', share: 0 }),
+      read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', share: 0 }),
       onDidChange: views.poller.onDidChange,
     },
   });
@@ -75,7 +75,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
   const last = views.poller.request(address.connectionId, address.requestId);
   const isOn = views.services.registry.active.has(address.connectionId);
   if (isOn && last?.state === 'approved') {
-    const why = last.error ?? last.history.at(-1)?.note ?? wordsOf(request).notExecuted();
+    const why = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
     void showWarning(approvalCommandMessages.notExecuted({ guest: guestLabel(request), reason: why }));
     return;
   }

@@ -9,7 +9,7 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** The Set Protection command. */
 
-const words: Readonly<Record<ProtectionLevel, string>> = {
+const levelDescriptions: Readonly<Record<ProtectionLevel, string>> = {
   open: intentCommandMessages.protectionOpen(),
   guarded: intentCommandMessages.protectionGuarded(),
   protected: intentCommandMessages.protectionProtected(),
@@ -25,7 +25,7 @@ export async function chooseProtection({ model }: Services, argument: unknown): 
     protectionLevels.map((level) => ({
       label: level,
       description: level === current ? extensionMessages.current() : '',
-      detail: words[level],
+      detail: levelDescriptions[level],
     })),
     {
       title: intentCommandMessages.protectionTitle({ cluster: clusterDisplayName(model, entry) }),

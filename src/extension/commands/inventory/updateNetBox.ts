@@ -47,7 +47,7 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
     netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
     listed(
       pending.map(
-        ({ subject, words }) =>
+        ({ subject, differences: words }) =>
           `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
       ),
     ),

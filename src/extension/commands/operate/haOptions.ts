@@ -5,10 +5,10 @@ import type { HaResource } from '../../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../../contract/operate/haVerbNames.ts';
 import { type HaResourceOperationOptions, haRequestedStates } from '../../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { groupWords } from '../../../domain/states/placementStates.ts';
+import { describeGroup } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { resourceFor, wishWords } from '../../../ui/operations/haMeaning.ts';
+import { resourceFor, requestStateDescriptions } from '../../../ui/operations/haMeaning.ts';
 import { promptForText } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
@@ -47,8 +47,8 @@ export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionP
           label: state,
           description:
             state === now
-              ? haCommandMessages.currentState({ description: wishWords[state] })
-              : wishWords[state],
+              ? haCommandMessages.currentState({ description: requestStateDescriptions[state] })
+              : requestStateDescriptions[state],
           state,
         })),
         { placeHolder: haCommandMessages.selectState({ guests: whom(guests) }) },
@@ -176,7 +176,7 @@ async function pickGroup(
       { label: haCommandMessages.noGroup(), description: haCommandMessages.noGroupDescription(), name: '' },
       ...groups.map((group) => ({
         label: plainText(group.name, 100),
-        description: groupWords(group),
+        description: describeGroup(group),
         name: group.name,
       })),
     ],

@@ -95,16 +95,16 @@ function describeResource({ state, node }: HaResource): string {
 
 /** Prompts for an unused rule or group name. */
 export async function promptForName(
-  word: 'group' | 'rule',
+  kind: 'group' | 'rule',
   taken: readonly string[],
   value: string,
 ): Promise<string | undefined> {
   const name = await promptForText({
-    title: word === 'rule' ? haCommandMessages.ruleNameTitle() : haCommandMessages.groupNameTitle(),
+    title: kind === 'rule' ? haCommandMessages.ruleNameTitle() : haCommandMessages.groupNameTitle(),
     value,
     validateInput: (text) => {
       if (taken.includes(text.trim()))
-        return (word === 'rule' ? haCommandMessages.ruleExists : haCommandMessages.groupExists)({
+        return (kind === 'rule' ? haCommandMessages.ruleExists : haCommandMessages.groupExists)({
           name: text.trim(),
         });
       return haSectionName.safeParse(text.trim()).success ? null : haCommandMessages.invalidName();

@@ -3,7 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
 import type { HaGroupOperation, HaRuleOperation } from '../../../contract/operate/haConfigVerbs.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
+import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { type HaChange, outlookOf } from '../../../ui/operations/haOutlook.ts';
 import {
@@ -79,7 +79,7 @@ export async function operateHaRule(
     if (name !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
     return;
   }
-  const rule = await chooseNamed(rules, model.rule(knownRecordId(model, argument) ?? ''), 'rule', ruleWords);
+  const rule = await chooseNamed(rules, model.rule(knownRecordId(model, argument) ?? ''), 'rule', describeRule);
   if (rule === undefined) return;
   const { name } = rule;
   if (verb === 'delete_ha_rule') {
@@ -185,7 +185,7 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupOperation, 
     return;
   }
   const called = model.group(knownRecordId(model, argument) ?? '');
-  const group = await chooseNamed(groups, called, 'group', groupWords);
+  const group = await chooseNamed(groups, called, 'group', describeGroup);
   if (group === undefined) return;
   const { name } = group;
   if (verb === 'delete_ha_group') {
@@ -281,12 +281,12 @@ async function sendSection(
 async function chooseNamed<Named extends HaRule | HaGroup>(
   known: readonly Named[],
   called: Named | undefined,
-  word: 'rule' | 'group',
+  kind: 'rule' | 'group',
   describe: (record: Named) => string,
 ): Promise<Named | undefined> {
   if (called !== undefined) return called;
   if (known.length === 0)
-    throw new OperatorError(word === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
+    throw new OperatorError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
   const choices = Object.fromEntries(
     known.map((record) => [
       record.name,
@@ -295,7 +295,7 @@ async function chooseNamed<Named extends HaRule | HaGroup>(
   );
   const name = await pickOne(
     choices,
-    word === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
+    kind === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
   );
   return known.find((record) => record.name === name);
 }

@@ -237,11 +237,11 @@ function openMaintenanceTerminal(
   node: string,
   isOn: boolean,
 ): void {
-  const words = ['ha-manager', 'crm-command', 'node-maintenance', isOn ? 'enable' : 'disable', node];
+  const args = ['ha-manager', 'crm-command', 'node-maintenance', isOn ? 'enable' : 'disable', node];
   openSshTerminal(model, {
     clusterId,
     node,
     terminalName: operationCommandMessages.maintenanceTerminalName({ node }),
-    words,
+    args,
   });
 }

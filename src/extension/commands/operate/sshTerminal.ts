@@ -12,16 +12,16 @@ export interface NodeCommand {
   readonly clusterId: string | undefined;
   readonly node: string;
   readonly terminalName: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
 /** Opens a terminal with an `ssh` command typed but not sent, so that the user reviews it and presses Enter. */
 export function openSshTerminal(
   model: FleetModel,
-  { clusterId, node, terminalName, words }: NodeCommand,
+  { clusterId, node, terminalName, args }: NodeCommand,
 ): void {
   const known = clusterId === undefined ? undefined : model.node(model.nodeId(clusterId, node));
-  const command = sshCommand({ name: node, ip: known?.ip ?? null }, words);
+  const command = sshCommand({ name: node, ip: known?.ip ?? null }, args);
   if (command === null)
     throw new OperatorError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
   const terminal = vscode.window.createTerminal({ name: terminalName });

@@ -29,6 +29,6 @@ export async function unlockGuest({ model }: Services, guestId: string): Promise
     clusterId: model.clusterIdOf(guestId),
     node,
     terminalName: operationCommandMessages.unlockTerminalName({ node, vmid }),
-    words: [kind === 'lxc' ? 'pct' : 'qm', 'unlock', String(vmid)],
+    args: [kind === 'lxc' ? 'pct' : 'qm', 'unlock', String(vmid)],
   });
 }

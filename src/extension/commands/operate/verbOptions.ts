@@ -51,10 +51,10 @@ interface Question {
 }
 
 async function promptForOption(option: OptionDeclaration, { title, begun, list }: Question): Promise<unknown> {
-  const words = { title, placeHolder: option.means };
+  const pickOptions = { title, placeHolder: option.means };
   switch (option.type) {
     case 'text': {
-      if (option.isListed === true) return chooseListed(await list(), words, option.isClearAlone === true);
+      if (option.isListed === true) return chooseListed(await list(), pickOptions, option.isClearAlone === true);
       const text = await promptForText({
         title,
         prompt: option.means,
@@ -67,14 +67,14 @@ async function promptForOption(option: OptionDeclaration, { title, begun, list }
       const rows = await list();
       const chosen = await chooseSome(
         rows.map((row) => ({ ...row, picked: true })),
-        words,
+        pickOptions,
       );
       return chosen === undefined || chosen.length === 0 ? undefined : chosen.map(({ value }) => value);
     }
     case 'word':
-      return chooseName(option.of, words);
+      return chooseName(option.of, pickOptions);
     case 'flag': {
-      const chosen = await chooseName([operationCommandMessages.yes(), operationCommandMessages.no()], words);
+      const chosen = await chooseName([operationCommandMessages.yes(), operationCommandMessages.no()], pickOptions);
       return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();
     }
   }
@@ -82,15 +82,15 @@ async function promptForOption(option: OptionDeclaration, { title, begun, list }
 
 async function chooseListed(
   rows: readonly OptionRow[],
-  words: { readonly title: string; readonly placeHolder: string },
+  pickOptions: { readonly title: string; readonly placeHolder: string },
   isClearAlone: boolean,
 ): Promise<string | undefined> {
   const [only, ...others] = rows;
-  const chosen = isClearAlone && others.length === 0 ? only : await chooseOne(rows, words);
+  const chosen = isClearAlone && others.length === 0 ? only : await chooseOne(rows, pickOptions);
   if (chosen !== undefined && chosen.blocker !== null)
     throw new OperatorError(
       operationCommandMessages.choiceUnavailable({
-        operation: words.title,
+        operation: pickOptions.title,
         choice: chosen.label,
         problem: chosen.blocker,
       }),

@@ -245,13 +245,13 @@ describe('the validation of disks, network interfaces and addresses', () => {
         const reported = (properties[key] ?? properties[key.replace('0', '[n]')])?.['x-pve-format'];
         if (reported === undefined) continue;
         for (const [name, form] of Object.entries(optionForms(kind, key))) {
-          const { type, enum: words, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
+          const { type, enum: message, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
           // Added after Proxmox VE 9.1.
           if (name === 'ms-cert') continue;
           seen += 1;
           const samples: [string, boolean][] = [
-            ...(words ?? []).map((word) => [word, true]),
-            ...(words === undefined ? [] : [['nonsense', false]]),
+            ...(message ?? []).map((keyword) => [keyword, true]),
+            ...(message === undefined ? [] : [['nonsense', false]]),
             ...(type === 'boolean'
               ? [
                   ['1', true],

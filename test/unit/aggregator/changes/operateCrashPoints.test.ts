@@ -169,9 +169,9 @@ describe('an operation in progress when the aggregator is killed', () => {
     };
     const [status, , reason] = await runScenario(null);
     assert.deepEqual([status, reason], ['failed', 'not_sent']);
-    const [started, words] = await runScenario(5);
+    const [started, message] = await runScenario(5);
     assert.equal(started, 'outcome_unknown');
-    assert.match(words ?? '', messagePattern(operationStepMessages.resultUnknown));
+    assert.match(message ?? '', messagePattern(operationStepMessages.resultUnknown));
   });
 });
 

@@ -73,7 +73,7 @@ describe('quorum while a status list is failing', () => {
   });
 
   it('trusts the status text for a loss of quorum, but not for its presence', async () => {
-    for (const [words, statusFlag, expected] of [
+    for (const [statusText, statusFlag, expected] of [
       ["No quorum on node 'n1'!", 1, 'notQuorate'],
       ['OK', 1, 'quorate'],
       ['OK', undefined, 'unknown'],
@@ -82,9 +82,9 @@ describe('quorum while a status list is failing', () => {
       for (const row of rowsOf(cluster.lists[paths.status]))
         if (row.type === 'cluster') row.quorate = statusFlag;
       for (const row of rowsOf(cluster.lists[paths.haStatus]))
-        if (row.type === 'quorum') Object.assign(row, { quorate: undefined, status: words });
+        if (row.type === 'quorum') Object.assign(row, { quorate: undefined, status: statusText });
       await cluster.round();
-      assert.equal(cluster.cluster.quorum.state, expected, words);
+      assert.equal(cluster.cluster.quorum.state, expected, statusText);
     }
   });
 });

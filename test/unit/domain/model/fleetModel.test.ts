@@ -129,12 +129,12 @@ describe('fleet model', () => {
 
   it('marks guests as last seen while their node is missing from the node list', () => {
     const bench = openModel({ demo: buildFleet('prod') });
-    const words = () =>
+    const labels = () =>
       ['guest:demo.prod/101', 'ha:demo.prod/vm:101'].map((id) => bench.model.state(id)?.label);
     only(bench).change({}, ['node:prod/pve1']);
-    assert.deepEqual(words(), [lastSeen(running), lastSeen(started)]);
+    assert.deepEqual(labels(), [lastSeen(running), lastSeen(started)]);
     only(bench).change({ nodes: [buildNode('pve1')] });
-    assert.deepEqual(words(), [running, started]);
+    assert.deepEqual(labels(), [running, started]);
   });
 
   it('keeps an offline node critical after HA has moved its resources', () => {
@@ -151,13 +151,13 @@ describe('fleet model', () => {
     const on = (vmid: number, status: Guest['status']) =>
       buildGuest(vmid, { node: 'pve3', haManaged: 'notManaged', status });
     const bench = openModel({ demo: buildFleet('prod') });
-    const words = () => [
+    const labels = () => [
       bench.model.state('node:demo.prod/pve3')?.label,
       bench.model.alarms.all().find(({ kind }) => kind === 'nodeLost')?.cost,
     ];
     only(bench).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
     only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
-    const atFirst = words();
+    const atFirst = labels();
     assert.deepEqual(atFirst, [
       nodeStateMessages.offlineWithDetail({
         state: nodeStateMessages.offline(),
@@ -166,7 +166,7 @@ describe('fleet model', () => {
       alarmMessages.guestsDown({ count: 1 }),
     ]);
     only(bench).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
-    assert.deepEqual(words(), atFirst);
+    assert.deepEqual(labels(), atFirst);
   });
 
   it('detects a violated anti-affinity rule when its resources share a node', () => {

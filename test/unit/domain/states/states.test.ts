@@ -33,7 +33,7 @@ import {
   groupState,
   ruleState,
   ruleViolations,
-  ruleWords,
+  describeRule,
 } from '../../../../src/domain/states/placementStates.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { modeBadge, quorumDeviceState, quorumState } from '../../../../src/domain/states/quorumStates.ts';
@@ -675,16 +675,16 @@ describe('rule and group states', () => {
     ];
     const node = { kind: 'nodeAffinity', nodes } as const;
     const order = { nodes: messages.priorityOrder({ higher: 'pve1', lower: 'pve2' }) };
-    assert.equal(ruleWords(buildRule()), messages.keepSeparate());
-    assert.equal(ruleWords(buildRule('r', { affinity: 'positive' })), messages.keepTogether());
+    assert.equal(describeRule(buildRule()), messages.keepSeparate());
+    assert.equal(describeRule(buildRule('r', { affinity: 'positive' })), messages.keepTogether());
     assert.equal(
-      ruleWords(buildRule('r', { ...node, affinity: 'positive', strict: false })),
+      describeRule(buildRule('r', { ...node, affinity: 'positive', strict: false })),
       messages.preferNodes(order),
     );
-    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'positive' })), messages.onlyNodes(order));
-    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'negative' })), messages.neverNodes(order));
+    assert.equal(describeRule(buildRule('r', { ...node, affinity: 'positive' })), messages.onlyNodes(order));
+    assert.equal(describeRule(buildRule('r', { ...node, affinity: 'negative' })), messages.neverNodes(order));
     assert.equal(
-      ruleWords(buildRule('r', { kind: 'unknown', rawType: 'colour-affinity' })),
+      describeRule(buildRule('r', { kind: 'unknown', rawType: 'colour-affinity' })),
       'colour-affinity',
     );
   });

@@ -4,7 +4,7 @@ import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
-import { opWord } from '../../../../src/ui/changes/operateWords.ts';
+import { operationName } from '../../../../src/ui/changes/operateWords.ts';
 import { changeLabel } from '../../../../src/ui/changes/planWords.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -121,8 +121,8 @@ describe('rows of the Activity view', () => {
         labelOf('start', 'stop', 'reset'),
       ],
       [
-        `${runStateMessages.twoOperations({ first: opWord('migrate'), second: opWord('shutdown') })} ${guests(3)}`,
-        `${opWord('start')} ${guests(2)}`,
+        `${runStateMessages.twoOperations({ first: operationName('migrate'), second: operationName('shutdown') })} ${guests(3)}`,
+        `${operationName('start')} ${guests(2)}`,
         runStateMessages.multipleOperations({ subject: guests(3) }),
       ].map((operation) => activityMessages.operationRun({ operation, cluster: 'lab' })),
     );
@@ -149,7 +149,7 @@ describe('rows of the Activity view', () => {
     const [item] = row?.children ?? [];
     assert.equal(
       item?.label,
-      `${opWord('delete')} ${changeLabel({ kind: 'qemu', vmid: 105, name: 'db\ufffd01' })}`,
+      `${operationName('delete')} ${changeLabel({ kind: 'qemu', vmid: 105, name: 'db\ufffd01' })}`,
     );
     assert.deepEqual(item?.open?.argument, { connectionId: 'api', requestId: 42 });
   });

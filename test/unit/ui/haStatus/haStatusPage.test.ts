@@ -74,7 +74,7 @@ function banner(model: WholeHaStatus, part: string): Banner {
   return found;
 }
 
-const words = (found: Banner): string => [found.what, found.why, found.next].join(' ');
+const bannerText = (found: Banner): string => [found.what, found.why, found.next].join(' ');
 const cell = (row: TableRow | undefined, column: string): Cell | undefined => row?.cells[column];
 const row = (model: WholeHaStatus, table: keyof WholeHaStatus['tables'], id: string): TableRow | undefined =>
   model.tables[table].rows.find((candidate) => candidate.id === id);
@@ -171,7 +171,7 @@ describe('HA status page', () => {
     );
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
-      words(banner(model, 'nodeLost')),
+      bannerText(banner(model, 'nodeLost')),
       [
         offlineHeadline('pve2', 1),
         recoveryMessages.calculating({ count: 1 }),
@@ -462,7 +462,7 @@ describe('banners of the HA status page', () => {
       only(bench).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
       const view = new ShownHaStatus(bench.model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
-      for (const pattern of patterns) assert.match(words(shown), pattern);
+      for (const pattern of patterns) assert.match(bannerText(shown), pattern);
       assert.deepEqual(
         shown.buttons.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
         actions,
@@ -529,7 +529,7 @@ describe('banners of the HA status page', () => {
       'haOff',
     );
     assert.deepEqual([shown.sinceMs, shown.tone], [sinceMs, 'warn']);
-    assert.match(words(shown), messagePattern(haAlarmMessages.disarmedExplanation));
+    assert.match(bannerText(shown), messagePattern(haAlarmMessages.disarmedExplanation));
   });
 
   it('explains why the migration of groups to rules is blocked', () => {
@@ -555,7 +555,7 @@ describe('banners of the HA status page', () => {
     ];
     const model = page(buildFleet('prod', { quorum: { state: 'split', views } }));
     assert.match(
-      words(banner(model, 'splitView')),
+      bannerText(banner(model, 'splitView')),
       messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'pve5', majority: 'pve1' }),
     );
   });
@@ -566,11 +566,11 @@ describe('banners of the HA status page', () => {
     const stale = new ShownHaStatus(model, prod).whole(clock.now());
     assert.equal(banner(stale, 'unreachable').sinceMs, builtAtMs);
     assert.match(
-      words(banner(page(buildFleet('prod', { duplicateOf: 'lab' })), '/duplicate')),
+      bannerText(banner(page(buildFleet('prod', { duplicateOf: 'lab' })), '/duplicate')),
       messagePattern(bannerMessages.duplicateCluster, { other: 'lab' }),
     );
     assert.match(
-      words(banner(page(buildFleet('prod', { sections: { haRules: { droppedRows: 2 } } })), '/droppedRows')),
+      bannerText(banner(page(buildFleet('prod', { sections: { haRules: { droppedRows: 2 } } })), '/droppedRows')),
       messagePattern(bannerMessages.droppedRows, { count: 2 }),
     );
     const error = buildError({ code: 'forbidden' });

@@ -61,26 +61,26 @@ describe('the rows of the NetBox view', () => {
   });
 
   it('show NetBox as in sync only after a complete and successful comparison', () => {
-    const stateWords = (over: Partial<NetBoxSnapshot>) => rowsOf(over).state;
+    const stateFor = (over: Partial<NetBoxSnapshot>) => rowsOf(over).state;
     assert.equal(
-      stateWords({ difference: null, comparedAtMs: null })?.code,
+      stateFor({ difference: null, comparedAtMs: null })?.code,
       netboxViewMessages.notCompared.code,
     );
     assert.equal(
-      stateWords({ failure: 'prod-api cannot be read now.' })?.code,
+      stateFor({ failure: 'prod-api cannot be read now.' })?.code,
       netboxViewMessages.unavailable.code,
     );
     const unread = reportOf({ unreadClusters: [{ cluster: 'prod', why: 'no answer in time' }] });
-    assert.equal(stateWords({ difference: unread })?.tone, 'unknown');
+    assert.equal(stateFor({ difference: unread })?.tone, 'unknown');
     assert.equal(rowsOf({ difference: unread }).children[1]?.description, netboxViewMessages.notCompared());
     const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', why: 'disks were not read' }] });
-    assert.equal(stateWords({ difference: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
+    assert.equal(stateFor({ difference: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
     assert.deepEqual(
       rowsOf({ difference: left }).children.map(({ description }) => description),
       [netboxViewMessages.inSync(), netboxViewMessages.cannotSync({ count: 1 })],
     );
     assert.match(
-      stateWords({})?.label ?? '',
+      stateFor({})?.label ?? '',
       messagePattern(netboxViewMessages.inSyncAt, { time: /\d\d:\d\d/ }),
     );
   });

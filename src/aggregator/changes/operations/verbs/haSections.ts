@@ -68,7 +68,7 @@ function strangers(
 }
 
 const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations({
-  word: 'group',
+  sectionType: 'group',
   on: haGroups,
   path: '/cluster/ha/groups',
   notOffered: haStepMessages.groupsUnsupported(),
@@ -95,7 +95,7 @@ const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations(
 });
 
 const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
-  word: 'rule',
+  sectionType: 'rule',
   on: haRules,
   path: '/cluster/ha/rules',
   notOffered: haStepMessages.rulesUnsupported(),

@@ -79,7 +79,7 @@ export const migrate = guestOperation(declared, {
           )
           .map(({ node, blocker: against, memoryFreeAfterBytes: free, caution }) => ({
             value: node,
-            detail: [memoryWords(free), ...how, ...(caution === null ? [] : [caution])].join(' · '),
+            detail: [formatFreeMemory(free), ...how, ...(caution === null ? [] : [caution])].join(' · '),
             is_doubtful: (free !== null && free < 0) || caution !== null,
             obstacle: against,
           })),
@@ -88,7 +88,7 @@ export const migrate = guestOperation(declared, {
   },
 });
 
-function memoryWords(freeBytes: number | null): string {
+function formatFreeMemory(freeBytes: number | null): string {
   if (freeBytes === null) return migrationCheckMessages.memoryUnknown();
   return freeBytes < 0
     ? migrationCheckMessages.memoryShort({ size: formatBytes(-freeBytes) })

@@ -18,8 +18,8 @@ interface Commented {
 }
 
 /** The parts that differ between groups and rules. */
-export interface SectionWords<Entry, Options extends Seen> {
-  readonly word: 'group' | 'rule';
+export interface SectionDefinition<Entry, Options extends Seen> {
+  readonly sectionType: 'group' | 'rule';
   readonly on: SubjectKind<OperatedSection<Entry>>;
   readonly path: string;
   readonly notOffered: string;
@@ -41,17 +41,17 @@ export interface SectionOperations<Entry, Options> {
 
 /** Builds the create, change and delete operations for one type of HA section. */
 export function sectionOperations<Entry extends Commented, Options extends Seen & Commented>(
-  words: SectionWords<Entry, Options>,
+  definition: SectionDefinition<Entry, Options>,
 ): SectionOperations<Entry, Options> {
-  const { word, on, path } = words;
+  const { sectionType, on, path } = definition;
   type Section = OperatedSection<Entry>;
   const closed = ({ name, isOffered }: Section): StepBlocker | null => {
-    if (!isOffered) return { code: 'not_offered', message: words.notOffered };
+    if (!isOffered) return { code: 'not_offered', message: definition.notOffered };
     return haSectionName.safeParse(name).success
       ? null
       : {
           code: 'name_invalid',
-          message: haStepMessages.sectionNameInvalid({ name, section: word }),
+          message: haStepMessages.sectionNameInvalid({ name, section: sectionType }),
         };
   };
   // The user's preview was based on the whole file, so a change to any section counts.
@@ -60,10 +60,10 @@ export function sectionOperations<Entry extends Commented, Options extends Seen 
       ? null
       : {
           code: 'changed_since',
-          message: haStepMessages.sectionsChanged({ section: word }),
+          message: haStepMessages.sectionsChanged({ section: sectionType }),
         };
   const isWritten = ({ entry }: Section, options: Options, sent: SentOperation | null): boolean =>
-    entry !== null && words.isSame(entry, options) && hasComment(entry.comment, options.comment ?? '', sent);
+    entry !== null && definition.isSame(entry, options) && hasComment(entry.comment, options.comment ?? '', sent);
   const isGone = ({ entry, isOffered }: Section): boolean => isOffered && entry === null;
   const common = {
     on,
@@ -85,11 +85,11 @@ export function sectionOperations<Entry extends Commented, Options extends Seen 
           ? null
           : {
               code: 'name_taken',
-              message: haStepMessages.sectionNameTaken({ section: word, name: section.name }),
+              message: haStepMessages.sectionNameTaken({ section: sectionType, name: section.name }),
             }) ??
         overtaken(section, options) ??
-        words.misfit(section, options),
-      call: ({ name }, options) => ({ path, params: { [word]: name, ...words.params(options, null) } }),
+        definition.misfit(section, options),
+      call: ({ name }, options) => ({ path, params: { [sectionType]: name, ...definition.params(options, null) } }),
     },
     change: {
       ...common,
@@ -100,27 +100,27 @@ export function sectionOperations<Entry extends Commented, Options extends Seen 
         (section.entry === null
           ? {
               code: 'section_missing',
-              message: haStepMessages.sectionMissing({ section: word, name: section.name }),
+              message: haStepMessages.sectionMissing({ section: sectionType, name: section.name }),
             }
           : null) ??
         overtaken(section, options) ??
-        words.misfit(section, options),
+        definition.misfit(section, options),
       call: ({ name, entry, digest }, options) => ({
         method: 'PUT',
         path: itemPath(name),
         // The digest makes Proxmox reject the update after a concurrent change.
-        params: { ...words.params(options, entry), ...(digest === null ? {} : { digest }) },
+        params: { ...definition.params(options, entry), ...(digest === null ? {} : { digest }) },
       }),
     },
     remove: {
       on,
       taskTypes: [],
       done: () => haStepMessages.sectionDeleted(),
-      already: () => haStepMessages.sectionAlreadyDeleted({ section: word }),
+      already: () => haStepMessages.sectionAlreadyDeleted({ section: sectionType }),
       isIdempotent: true,
       isSo: isGone,
       isNoted: isGone,
-      blocker: (section, seen) => closed(section) ?? overtaken(section, seen) ?? words.keeps(section),
+      blocker: (section, seen) => closed(section) ?? overtaken(section, seen) ?? definition.keeps(section),
       call: ({ name }) => ({ removes: itemPath(name) }),
     },
   };
