@@ -31,8 +31,8 @@ import { FirstKeyOffer } from './identity/firstKeyOffer.ts';
 import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
-import { followRuns } from './netbox/followRuns.ts';
-import { NetBoxRunFailure } from './netbox/netboxRun.ts';
+import { syncAfterRuns } from './netbox/followRuns.ts';
+import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
@@ -141,19 +141,19 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
-  const openSyncService = ({ config: netboxConfig, fault }: RegisteredNetBox): NetBoxSyncService =>
+  const openSyncService = ({ config: netboxConfig, error: fault }: RegisteredNetBox): NetBoxSyncService =>
     new NetBoxSyncService({
       config: netboxConfig,
       collector,
       openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
       openClient: () => {
-        if (fault !== null) throw new NetBoxRunFailure(fault);
+        if (fault !== null) throw new NetBoxRunError(fault);
         return openNetBox(netboxConfig, (path) => readFileSync(path));
       },
       clock,
       logger,
     });
-  const configuredSync = netbox === null ? null : openSyncService({ config: netbox, fault: null });
+  const configuredSync = netbox === null ? null : openSyncService({ config: netbox, error: null });
   const plugin =
     writeSide === null
       ? null
@@ -177,7 +177,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
       : null;
   const keepsNetBox = configuredSync !== null || registeredSync !== null;
   const following =
-    configuredSync === null || writeSide === null ? null : followRuns(writeSide.intent, configuredSync, logger);
+    configuredSync === null || writeSide === null ? null : syncAfterRuns(writeSide.intent, configuredSync, logger);
   const aggregator = createAggregator({
     ...options,
     clock,

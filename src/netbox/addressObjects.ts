@@ -1,7 +1,7 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag } from './sharedObjects.ts';
-import { fact, owned, type Ref, overwritable, type DesiredObjects } from './wanted.ts';
+import { authoritative, whileOwned, type Ref, overwritable, type DesiredObjects } from './wanted.ts';
 
 /** An IP address that a node or guest reports on one of its interfaces. */
 export interface DesiredAddress {
@@ -47,11 +47,11 @@ export function addAddress(
     label: desired.label,
     ...(desired.vrfName === undefined ? {} : { vrfName: desired.vrfName }),
     tags: [syncTag],
-    tagUpkeep: overwrite?.ip_tags === true ? 'always' : 'once',
+    tagUpdatePolicy: overwrite?.ip_tags === true ? 'always' : 'once',
     fields: {
-      address: owned(address.toLowerCase()),
-      assigned_object_type: fact(desired.ownerType),
-      assigned_object_id: fact(owner),
+      address: whileOwned(address.toLowerCase()),
+      assigned_object_type: authoritative(desired.ownerType),
+      assigned_object_id: authoritative(owner),
       status: overwritable(overwrite?.ip_status === true, 'active'),
       ...(dnsName === null ? {} : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),
     },

@@ -16,26 +16,26 @@ export function withAdoptionPreview(
 ): NetBoxPlan {
   const all = new Map([...questions, ...plan.questions].map((question) => [question.key, question]));
   const open = new Set(plan.questions.map(({ key }) => key));
-  const enclosing = (start: string | null | undefined): string | null => {
+  const enclosingQuestion = (start: string | null | undefined): string | null => {
     for (let key = start ?? null; key !== null; key = desired.get(key)?.parent ?? null)
       if (all.has(key)) return key;
     return null;
   };
   const planned = new Set(plan.changes.map(signatureOf));
-  const caused = new MultiMap<string | undefined, Change>();
+  const changesByQuestion = new MultiMap<string | undefined, Change>();
   const listed = [...all.values()];
-  for (const change of changes.filter((one) => !planned.has(signatureOf(one)))) {
+  for (const change of changes.filter((candidate) => !planned.has(signatureOf(candidate)))) {
     // A change can also result from a question about a related object, as with a VM's primary address or a new
     // cluster's site.
     const cause =
-      enclosing(change.key) ??
-      enclosing(change.subject) ??
+      enclosingQuestion(change.key) ??
+      enclosingQuestion(change.subject) ??
       (
         listed.find(({ key }) => desired.subjectOf(key) === change.subject) ??
         listed.find(({ cluster }) => cluster === change.cluster) ??
         listed[0]
       )?.key;
-    caused.add(cause, change);
+    changesByQuestion.add(cause, change);
   }
   return {
     ...plan,
@@ -43,11 +43,11 @@ export function withAdoptionPreview(
       ...question,
       after: open.has(question.key)
         ? null
-        : (enclosing(desired.get(question.key)?.parent) ??
+        : (enclosingQuestion(desired.get(question.key)?.parent) ??
           plan.questions.find(({ kind, cluster }) => kind === 'device' && cluster === question.cluster)
             ?.key ??
           null),
-      changes: caused.get(question.key),
+      changes: changesByQuestion.get(question.key),
     })),
   };
 }

@@ -6,19 +6,19 @@ import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { syncTag, type SharedObjects } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
-import { addVlan, type VlanPlace } from './vlanObjects.ts';
+import { addVlan, type VlanScope } from './vlanObjects.ts';
 import {
-  atFirst,
-  fact,
+  onCreate,
+  authoritative,
   type Ref,
   overwritable,
   type DesiredField,
   type DesiredObjects,
-  whereEmpty,
+  ifEmpty,
 } from './wanted.ts';
 
 /** References to the desired objects of a cluster and its nodes. */
-export interface ClusterInPlan extends VlanPlace {
+export interface DesiredCluster extends VlanScope {
   readonly cluster: Cluster;
   /** Devices by the name of their node. */
   readonly devices: ReadonlyMap<string, Ref>;
@@ -31,11 +31,11 @@ export function addCluster(
   objects: DesiredObjects,
   shared: SharedObjects,
   settings: NetBoxSettings,
-): ClusterInPlan {
+): DesiredCluster {
   const { overwrite } = settings;
   const endpoint = settings.endpoints?.get(cluster.key);
   const tenant = settings.tenants?.get(cluster.key) ?? endpoint?.tenantId;
-  const owner: ClusterInPlan['owner'] = tenant == null ? {} : { tenant: atFirst(tenant) };
+  const owner: DesiredCluster['owner'] = tenant == null ? {} : { tenant: onCreate(tenant) };
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
@@ -49,18 +49,18 @@ export function addCluster(
     cluster: cluster.key,
     label: cluster.name,
     tags: [syncTag],
-    tagUpkeep: overwrite.cluster_tags ? 'always' : 'once',
-    memory: {
+    tagUpdatePolicy: overwrite.cluster_tags ? 'always' : 'once',
+    sourceInfo: {
       id: cluster.key,
       name: cluster.name,
       ...(colors.length === 0 ? {} : { colors: Object.fromEntries(colors) }),
     },
     fields: {
-      name: fact(cluster.name),
-      type: atFirst(shared.clusterType(isStandalone)),
-      status: atFirst('active'),
-      scope_type: atFirst('dcim.site'),
-      scope_id: atFirst(site),
+      name: authoritative(cluster.name),
+      type: onCreate(shared.clusterType(isStandalone)),
+      status: onCreate('active'),
+      scope_type: onCreate('dcim.site'),
+      scope_id: onCreate(site),
       ...owner,
       description: overwritable(
         overwrite.cluster_description,
@@ -107,7 +107,7 @@ function deviceName(
 
 function addNode(
   node: ClusterNode,
-  place: VlanPlace & { readonly label: string | null },
+  scope: VlanScope & { readonly label: string | null },
   source: FleetSource,
   objects: DesiredObjects,
   shared: SharedObjects,
@@ -116,18 +116,18 @@ function addNode(
   const { overwrite } = settings;
   const id = `${node.cluster}/${node.name}`;
   const key = `device:${id}`;
-  const label = place.label ?? node.name;
+  const label = scope.label ?? node.name;
   const interfaces = source.nodes.get(node.id);
-  const isRead = interfaces !== undefined && !('unread' in interfaces);
-  if (interfaces !== undefined && 'unread' in interfaces)
+  const isRead = interfaces !== undefined && !('readError' in interfaces);
+  if (interfaces !== undefined && 'readError' in interfaces)
     objects.problem(
       node.cluster,
       node.name,
-      netboxFindingMessages.nodeInterfacesUnreadable.message({ reason: interfaces.unread }),
+      netboxFindingMessages.nodeInterfacesUnreadable.message({ reason: interfaces.readError }),
     );
   const addresses = isRead
-    ? interfaces.flatMap((card) =>
-        addInterface(card, node, addVlan(card.vlan, place, objects), objects, settings),
+    ? interfaces.flatMap((nic) =>
+        addInterface(nic, node, addVlan(nic.vlan, scope, objects), objects, settings),
       )
     : [];
   const main = addresses.find(({ host }) => host === node.ip);
@@ -135,26 +135,26 @@ function addNode(
     kind: 'device',
     key,
     cluster: node.cluster,
-    parent: place.ref.ref,
+    parent: scope.ref.ref,
     label,
     tags: [syncTag],
-    tagUpkeep: overwrite.device_tags ? 'always' : 'once',
-    memory: { id, name: node.name, ...(place.label === null ? {} : { label }) },
+    tagUpdatePolicy: overwrite.device_tags ? 'always' : 'once',
+    sourceInfo: { id, name: node.name, ...(scope.label === null ? {} : { label }) },
     identity: { macs: [], hosts: node.ip === null ? [] : [node.ip] },
     fields: {
-      name: fact(label),
-      ...place.owner,
+      name: authoritative(label),
+      ...scope.owner,
       device_type: overwritable(overwrite.device_type, shared.deviceType()),
       role: overwritable(overwrite.device_role, shared.nodeRole()),
-      site: atFirst(place.site),
-      cluster: fact(place.ref),
+      site: onCreate(scope.site),
+      cluster: authoritative(scope.ref),
       // An unknown node state leaves the status in NetBox unchanged.
       status:
         node.online === null
-          ? atFirst('offline')
+          ? onCreate('offline')
           : overwritable(overwrite.device_status, node.online ? 'active' : 'offline'),
       description: overwritable(overwrite.device_description, `Proxmox node ${node.name}`),
-      ...(main === undefined ? {} : { [main.isV6 ? 'primary_ip6' : 'primary_ip4']: whereEmpty(main.ref) }),
+      ...(main === undefined ? {} : { [main.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(main.ref) }),
     },
   });
 }
@@ -171,31 +171,31 @@ const interfaceTypes: Readonly<Record<string, string>> = {
 };
 
 function addInterface(
-  card: NodeInterface,
+  nic: NodeInterface,
   node: ClusterNode,
   vlan: Readonly<Record<string, DesiredField>>,
   objects: DesiredObjects,
   settings: NetBoxSettings,
 ): ReturnType<typeof addAddress>[] {
   const device = `device:${node.cluster}/${node.name}`;
-  const key = `deviceInterface:${node.cluster}/${node.name}/${card.name}`;
+  const key = `deviceInterface:${node.cluster}/${node.name}/${nic.name}`;
   const ref = objects.add({
     kind: 'deviceInterface',
     key,
     cluster: node.cluster,
     parent: device,
-    label: `${node.name} ${card.name}`,
+    label: `${node.name} ${nic.name}`,
     tags: [syncTag],
-    tagUpkeep: settings.overwrite.node_interface_tags ? 'always' : 'once',
+    tagUpdatePolicy: settings.overwrite.node_interface_tags ? 'always' : 'once',
     fields: {
-      device: fact({ ref: device }),
-      name: fact(card.name),
-      type: atFirst(interfaceTypes[card.type] ?? 'other'),
-      enabled: fact(card.active),
+      device: authoritative({ ref: device }),
+      name: authoritative(nic.name),
+      type: onCreate(interfaceTypes[nic.type] ?? 'other'),
+      enabled: authoritative(nic.active),
       ...vlan,
     },
   });
-  return card.addresses
+  return nic.addresses
     .filter((address) => !objects.isExcluded(address))
     .map((address) =>
       addAddress(objects, {
@@ -206,7 +206,7 @@ function addInterface(
         label: `${address} on ${node.name}`,
         dnsName: null,
         overwrite: null,
-        vrfName: configuredVrf(settings, node.cluster, card.vlan),
+        vrfName: configuredVrf(settings, node.cluster, nic.vlan),
       }),
     );
 }

@@ -1,11 +1,11 @@
-import { held, type Match } from './match.ts';
+import { deferred, type Match } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, type ActualObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import {
-  atFirst,
-  fact,
+  onCreate,
+  authoritative,
   isRef,
   type Ref,
   type DesiredField,
@@ -44,7 +44,7 @@ export function memberSite(key: string, desired: DesiredObjects, matching: Match
 }
 
 /** Returns a cluster, device or VM with the site and tenant that the existing NetBox objects imply. */
-export function placed(
+export function withPlacement(
   object: DesiredObject,
   found: ActualObject | null,
   desired: DesiredObjects,
@@ -53,24 +53,24 @@ export function placed(
   if (object.kind === 'cluster') {
     const { scope_type: _type, scope_id: _id, ...fields } = object.fields;
     const site = clusterSite(object.key, desired, matching);
-    return { ...object, fields: site === null ? fields : { ...object.fields, scope_id: atFirst(site) } };
+    return { ...object, fields: site === null ? fields : { ...object.fields, scope_id: onCreate(site) } };
   }
   const cluster = matching.objectOf(object.parent);
   const tenant = cluster === null ? null : fieldOf(cluster, 'tenant');
   return {
     ...object,
     fields: {
-      ...(typeof tenant === 'number' ? { tenant: atFirst(tenant) } : {}),
+      ...(typeof tenant === 'number' ? { tenant: onCreate(tenant) } : {}),
       ...object.fields,
       ...(object.kind === 'device'
-        ? { site: atFirst(deviceSite(object, desired, matching)) }
+        ? { site: onCreate(deviceSite(object, desired, matching)) }
         : movedFields(object, found, desired, matching)),
     },
   };
 }
 
 /** Defers new clusters and devices whose site depends on a device with an open adoption question. */
-export function withoutUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
+export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
   const matches = new Map<string, Match>();
   for (const { key } of desired.ofKind('cluster')) {
     const nodes = nodesOf(key, desired);
@@ -85,12 +85,12 @@ export function withoutUndecidedSites(desired: DesiredObjects, subjects: Subject
     if (match.state === 'missing')
       matches.set(key, {
         state: 'skipped',
-        why: netboxFindingMessages.siteUndecided.message(),
+        reason: netboxFindingMessages.siteUndecided.message(),
       });
     for (const node of nodes) {
-      const own = subjects.of(node.key);
-      if (own.state === 'missing') matches.set(node.key, held);
-      else if (own.state === 'question') matches.set(node.key, own);
+      const nodeMatch = subjects.of(node.key);
+      if (nodeMatch.state === 'missing') matches.set(node.key, deferred);
+      else if (nodeMatch.state === 'question') matches.set(node.key, nodeMatch);
     }
   }
   return matches;
@@ -110,7 +110,7 @@ function movedFields(
     const cluster = vm.fields.cluster?.value;
     const clusterId = isRef(cluster) ? matching.idOf(cluster.ref) : cluster;
     const isMoved = fieldOf(found, 'cluster') !== clusterId || fieldOf(found, 'device') !== ref;
-    return isMoved ? { site: fact(vm.fields.site.value) } : {};
+    return isMoved ? { site: authoritative(vm.fields.site.value) } : {};
   }
   const node =
     isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? desired.get(ref.ref) : undefined;
@@ -119,8 +119,8 @@ function movedFields(
     node === undefined ? clusterSite(vm.parent ?? '', desired, matching) : deviceSite(node, desired, matching);
   const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
   return {
-    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null ? { site: fact(site) } : {}),
-    ...(changesCluster && node === undefined ? { device: fact(null) } : {}),
+    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null ? { site: authoritative(site) } : {}),
+    ...(changesCluster && node === undefined ? { device: authoritative(null) } : {}),
   };
 }
 
@@ -151,5 +151,5 @@ function desiredSite(key: string, desired: DesiredObjects): Ref | null {
 }
 
 function hasConfiguredSite(key: string, desired: DesiredObjects): boolean {
-  return desired.get(desiredSite(key, desired)?.ref ?? '')?.isExpected === true;
+  return desired.get(desiredSite(key, desired)?.ref ?? '')?.mustExist === true;
 }

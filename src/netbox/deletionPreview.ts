@@ -1,4 +1,4 @@
-import { kindFacts, pluginKinds } from './kinds.ts';
+import { kindDefinitions, pluginKinds } from './kinds.ts';
 import { addressesByInterface, hasUnreadAddresses } from './leftovers.ts';
 import type { Matching } from './matching.ts';
 import { MultiMap } from './multiMap.ts';
@@ -25,28 +25,28 @@ export class DeletionPreviews {
   }
 
   of(vm: ActualObject): DeletionPreview {
-    const cards = this.#parts.get(`vmInterface:${vm.id}`);
+    const nics = this.#parts.get(`vmInterface:${vm.id}`);
     const disks = this.#parts.get(`disk:${vm.id}`);
-    const addresses = cards.flatMap(({ id }) => this.#addresses.get(id));
+    const addresses = nics.flatMap(({ id }) => this.#addresses.get(id));
     const preserved = addresses.filter(
       (address) =>
         this.#matching.ownership(address).origin !== 'created' || this.#matching.userData(address).length > 0,
     );
     const records = pluginKinds.filter((kind) => this.#parts.get(`${kind}:${vm.id}`).length > 0);
     const isComplete =
-      Number(fieldOf(vm, 'interface_count')) <= cards.length &&
+      Number(fieldOf(vm, 'interface_count')) <= nics.length &&
       Number(fieldOf(vm, 'virtual_disk_count')) <= disks.length &&
-      !cards.some((card) => hasUnreadAddresses(card, this.#addresses.get(card.id)));
+      !nics.some((nic) => hasUnreadAddresses(nic, this.#addresses.get(nic.id)));
     return {
       deletes: [
-        ...[...disks, ...cards].map((part) => this.#describe(part)),
-        ...cards.flatMap(macsOf).map((mac) => netboxChangeMessages.macAddress({ address: mac })),
+        ...[...disks, ...nics].map((part) => this.#describe(part)),
+        ...nics.flatMap(macsOf).map((mac) => netboxChangeMessages.macAddress({ address: mac })),
         ...addresses
           .filter((address) => !preserved.includes(address))
           .map((address) => netboxChangeMessages.ipAddress({ address: textOf(address, 'address') })),
         ...this.#actual.dependentsOf(vm),
         ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
-        ...[...this.#actual.unreadDependents]
+        ...[...this.#actual.unreadableDependents]
           .sort()
           .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
       ],
@@ -61,10 +61,10 @@ export class DeletionPreviews {
   }
 
   #describe(part: ActualObject): string {
-    const isUsers = this.#matching.ownership(part).origin !== 'created';
-    const userData = isUsers
+    const isManual = this.#matching.ownership(part).origin !== 'created';
+    const userData = isManual
       ? [netboxChangeMessages.originManual(), ...this.#actual.dependentsOf(part)]
       : this.#matching.userData(part);
-    return `${kindFacts[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
+    return `${kindDefinitions[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
   }
 }

@@ -15,7 +15,7 @@ import {
  * Indexes NetBox devices and VMs by name, MAC address and IP address. Disks and interfaces identify their owner even
  * when the token cannot see it.
  */
-export class Evidence {
+export class MatchIndex {
   readonly #byShortName = new MultiMap<string, ActualObject>();
   readonly #byMac = new MultiMap<string, Assignee>();
   readonly #byHost = new MultiMap<string, ActualObject>();

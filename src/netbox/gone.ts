@@ -1,5 +1,5 @@
 import { DeletionPreviews } from './deletionPreview.ts';
-import { addressRecordsByMachine, removalOf } from './insideLeftovers.ts';
+import { addressRecordsByVm, removalOf } from './insideLeftovers.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -16,7 +16,7 @@ const orphanStatus = 'decommissioning';
  */
 export function findOrphanedVms(actual: ActualObjects, matching: Matching): OrphanedVm[] {
   const orphanTagId = actual.all('tag').find((tag) => textOf(tag, 'slug') === orphanSlug)?.id;
-  const addressRecords = addressRecordsByMachine(actual);
+  const addressRecords = addressRecordsByVm(actual);
   const previews = new DeletionPreviews(actual, matching);
   return actual.all('vm').flatMap((vm): OrphanedVm[] => {
     const orphans = matching.subjects.orphanInfo(vm);
@@ -73,8 +73,8 @@ export function reportOrphanedDevices(actual: ActualObjects, matching: Matching)
  * replace those of the given plan.
  */
 export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
-  const due = orphans.filter(({ isMarked }) => deletes && isMarked);
-  const deleted = due.filter(({ deletion }) => deletion.rejection === null);
+  const marked = orphans.filter(({ isMarked }) => deletes && isMarked);
+  const deleted = marked.filter(({ deletion }) => deletion.rejection === null);
   const changes = orphans.flatMap((guest): Change[] => {
     const common = {
       kind: 'vm',
@@ -105,14 +105,14 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
             before: guest.status,
             after: orphanStatus,
             afterText: orphanStatus,
-            isLate: false,
+            isDeferred: false,
           },
           {
             field: 'tags',
             before: null,
             after: tags,
             afterText: netboxChangeMessages.tagAdded({ tag: orphanTagFields.name }),
-            isLate: false,
+            isDeferred: false,
           },
         ],
       },
@@ -127,7 +127,7 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
     releases: deleted.flatMap(({ deletion }) => deletion.releases),
     problems: [
       ...plan.problems,
-      ...due.flatMap(({ cluster, label, deletion: { rejection } }) =>
+      ...marked.flatMap(({ cluster, label, deletion: { rejection } }) =>
         rejection === null ? [] : [{ cluster, label, ...rejection }],
       ),
     ],

@@ -1,13 +1,13 @@
 import { isSameName } from './hostNames.ts';
 import { recordedOwnership } from './ownership.ts';
-import { memoryOf, type ActualObject, textOf } from './present.ts';
+import { sourceInfoOf, type ActualObject, textOf } from './present.ts';
 import type { DesiredObject } from './wanted.ts';
 
 /** Whether a guest and a VM that the sync maintains are the same machine. */
 export type Verdict = 'same' | 'likely' | 'different';
 
 /** Whether the UUID, MAC address and name of a guest and a VM match. `null` if either side is unknown. */
-export interface Resemblance {
+export interface Similarity {
   readonly uuid: boolean | null;
   readonly mac: boolean | null;
   readonly name: boolean;
@@ -18,19 +18,19 @@ export interface Resemblance {
  *
  * @param macs MAC addresses of the VM's interfaces in NetBox
  */
-export function resemblance(guest: DesiredObject, vm: ActualObject, macs: readonly string[]): Resemblance {
-  const { uuid = null, macs: own = [], isContainer = false } = guest.identity ?? {};
+export function compareGuest(guest: DesiredObject, vm: ActualObject, macs: readonly string[]): Similarity {
+  const { uuid = null, macs: guestMacs = [], isContainer = false } = guest.identity ?? {};
   const recorded = recordedOwnership(vm)?.uuid;
-  const names = [memoryOf(vm)?.name ?? '', textOf(vm, 'name')];
+  const names = [sourceInfoOf(vm)?.name ?? '', textOf(vm, 'name')];
   return {
     uuid: recorded === undefined || (uuid === null && !isContainer) ? null : recorded === uuid,
-    mac: own.length === 0 || macs.length === 0 ? null : own.some((mac) => macs.includes(mac)),
+    mac: guestMacs.length === 0 || macs.length === 0 ? null : guestMacs.some((mac) => macs.includes(mac)),
     name: names.some((name) => isSameName(name, guest.label)),
   };
 }
 
 /** Evaluates a VM with the guest's cluster and VMID. Proxmox suggests the lowest free VMID, so VMIDs are often reused. */
-export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
+export function verdictForSameVmid({ uuid, mac, name }: Similarity): Verdict {
   if (uuid === null) return mac === false && !name ? 'different' : 'same';
   if (uuid) return 'same';
   // A restore with unique IDs changes the UUID too, and so does rebuilding a guest under its old name.
@@ -38,7 +38,7 @@ export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
 }
 
 /** Evaluates a VM whose guest no longer exists under its cluster and VMID. */
-export function verdictAfterMove({ uuid, mac, name }: Resemblance): Verdict {
+export function verdictAfterMove({ uuid, mac, name }: Similarity): Verdict {
   if (uuid !== false && [uuid, mac, name].filter((matches) => matches === true).length >= 2) return 'same';
   return uuid === true || mac === true ? 'likely' : 'different';
 }
@@ -48,7 +48,7 @@ export function verdictAfterMove({ uuid, mac, name }: Resemblance): Verdict {
  *
  * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, so the name must match too
  */
-export function verdictOfUnreadCluster({ uuid, mac, name }: Resemblance, hasSameVmid: boolean): Verdict {
-  const isAlike = uuid === true || (uuid === null && mac === true);
-  return isAlike && (name || !hasSameVmid) ? 'likely' : 'different';
+export function verdictForUnreadCluster({ uuid, mac, name }: Similarity, hasSameVmid: boolean): Verdict {
+  const isSimilar = uuid === true || (uuid === null && mac === true);
+  return isSimilar && (name || !hasSameVmid) ? 'likely' : 'different';
 }

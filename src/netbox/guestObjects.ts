@@ -1,40 +1,40 @@
 import { plainText } from '../base/text.ts';
 import type { Guest } from '../contract/model/guest.ts';
 import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.ts';
-import type { ClusterInPlan } from './clusterObjects.ts';
-import { namelessGuest } from './naming.ts';
+import type { DesiredCluster } from './clusterObjects.ts';
+import { defaultGuestName } from './naming.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { descriptionWithoutNotes, notesOf } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag, type SharedObjects, vmidField } from './sharedObjects.ts';
-import type { GuestDisk, GuestNic, GuestParts, Unread } from './source.ts';
+import type { GuestDisk, GuestNic, GuestParts, ReadFailure } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
 import {
-  atFirst,
-  fact,
+  onCreate,
+  authoritative,
   type Identity,
-  owned,
+  whileOwned,
   type Ref,
   overwritable,
   type DesiredField,
   type DesiredObjects,
-  whereEmpty,
+  ifEmpty,
 } from './wanted.ts';
 
 /** Adds the desired VM of a guest with its disks, interfaces and addresses. Returns a reference to the VM. */
 export function addGuest(
   guest: Guest,
-  parts: GuestParts | Unread | undefined,
-  place: ClusterInPlan,
+  parts: GuestParts | ReadFailure | undefined,
+  desiredCluster: DesiredCluster,
   objects: DesiredObjects,
   shared: SharedObjects,
   settings: NetBoxSettings,
 ): Ref | null {
   const { kind } = guest;
-  const read = parts === undefined || 'unread' in parts ? null : parts;
-  const givenName = read?.name ?? guest.name;
-  const name = givenName ?? namelessGuest(guest.vmid);
+  const read = parts === undefined || 'readError' in parts ? null : parts;
+  const configuredName = read?.name ?? guest.name;
+  const name = configuredName ?? defaultGuestName(guest.vmid);
   if (kind === 'unknown') {
     objects.remark(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
     return null;
@@ -42,13 +42,13 @@ export function addGuest(
   const { overwrite } = settings;
   const id = `${guest.cluster}/${guest.vmid}`;
   const key = `vm:${id}`;
-  if (parts !== undefined && 'unread' in parts)
+  if (parts !== undefined && 'readError' in parts)
     objects.problem(
       guest.cluster,
       name,
-      netboxFindingMessages.guestConfigUnreadable.message({ reason: parts.unread }),
+      netboxFindingMessages.guestConfigUnreadable.message({ reason: parts.readError }),
     );
-  const device = guest.node === null ? undefined : place.devices.get(guest.node);
+  const device = guest.node === null ? undefined : desiredCluster.devices.get(guest.node);
   const platform = platformOf(read?.osType ?? null);
   const proxmoxTags = overwrite.vm_proxmox_tags ? guest.tags : [];
   const endpoint = settings.endpoints?.get(guest.cluster);
@@ -57,31 +57,31 @@ export function addGuest(
     kind: 'vm',
     key,
     cluster: guest.cluster,
-    parent: place.ref.ref,
+    parent: desiredCluster.ref.ref,
     label: name,
     tags: [syncTag, ...new Set(proxmoxTags.map((tag) => shared.tag(tag).ref))],
-    tagUpkeep: overwrite.vm_tags ? 'always' : 'once',
-    memory: { id, name: givenName ?? '' },
+    tagUpdatePolicy: overwrite.vm_tags ? 'always' : 'once',
+    sourceInfo: { id, name: configuredName ?? '' },
     identity:
       read === null
         ? null
         : { ...identityOf(read.nics), uuid: read.uuid ?? null, isContainer: kind === 'lxc' },
     customFields: { [vmidField]: guest.vmid },
-    whole: read === null ? [] : read.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
+    completeKinds: read === null ? [] : read.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
-      name: fact(name),
-      cluster: fact(place.ref),
-      ...place.owner,
-      ...(device === undefined ? {} : { device: fact(device) }),
+      name: authoritative(name),
+      cluster: authoritative(desiredCluster.ref),
+      ...desiredCluster.owner,
+      ...(device === undefined ? {} : { device: authoritative(device) }),
       status: statusOf(guest),
       ...typeAndRole(kind, role, shared, settings),
-      ...known('vcpus', guest.maxCpu),
-      ...known('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
+      ...ifPositive('vcpus', guest.maxCpu),
+      ...ifPositive('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
       ...(platform === null
         ? {}
         : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
-      ...(read === null ? {} : factsOfParts(guest, read, overwrite.vm_description)),
-      ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, settings)),
+      ...(read === null ? {} : configFields(guest, read, overwrite.vm_description)),
+      ...(read === null ? {} : addParts({ guest, name, key, desiredCluster, parts: read }, objects, settings)),
     },
   });
 }
@@ -108,30 +108,30 @@ function typeAndRole(
   if (!hasVmTypes) return { role: overwritable(overwrite.vm_role, role ?? shared.guestRole(kind)) };
   return {
     virtual_machine_type: overwritable(overwrite.vm_type, shared.vmType(kind)),
-    ...(role === null ? {} : { role: overwrite.vm_role ? owned(role) : atFirst(role) }),
+    ...(role === null ? {} : { role: overwrite.vm_role ? whileOwned(role) : onCreate(role) }),
   };
 }
 
 /** Maps a guest's status to `active` or `offline`. An unknown status leaves the value in NetBox unchanged. */
 function statusOf({ status }: Guest): DesiredField {
-  if (status === 'running') return fact('active');
-  return status === null || status === 'unknown' ? atFirst('offline') : fact('offline');
+  if (status === 'running') return authoritative('active');
+  return status === null || status === 'unknown' ? onCreate('offline') : authoritative('offline');
 }
 
-function known(name: string, value: number | null): Record<string, DesiredField> {
-  return value === null || value <= 0 ? {} : { [name]: fact(value) };
+function ifPositive(name: string, value: number | null): Record<string, DesiredField> {
+  return value === null || value <= 0 ? {} : { [name]: authoritative(value) };
 }
 
 function megabytes(bytes: number): number {
   return Math.ceil(bytes / 1_048_576);
 }
 
-function factsOfParts(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, DesiredField> {
+function configFields(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, DesiredField> {
   const { title, rest } = notesOf(parts.notes);
   return {
-    start_on_boot: fact(parts.startsOnBoot ? 'on' : 'off'),
+    start_on_boot: authoritative(parts.startsOnBoot ? 'on' : 'off'),
     description: overwritable(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
-    comments: overwrites || rest === null ? owned(rest ?? '') : atFirst(rest),
+    comments: overwrites || rest === null ? whileOwned(rest ?? '') : onCreate(rest),
   };
 }
 
@@ -139,18 +139,18 @@ interface GuestWithParts {
   readonly guest: Guest;
   readonly name: string;
   readonly key: string;
-  readonly place: ClusterInPlan;
+  readonly desiredCluster: DesiredCluster;
   readonly parts: GuestParts;
 }
 
 /** Adds a guest's disks, interfaces and addresses. Returns the VM's primary address fields. */
 function addParts(
-  whole: GuestWithParts,
+  guestWithParts: GuestWithParts,
   objects: DesiredObjects,
   settings: NetBoxSettings,
 ): Record<string, DesiredField> {
   const { overwrite } = settings;
-  const { guest, name, key, parts } = whole;
+  const { guest, name, key, parts } = guestWithParts;
   const common = { cluster: guest.cluster, parent: key, tags: [syncTag] };
   if (parts.disks === null)
     objects.problem(guest.cluster, name, netboxFindingMessages.disksUnparsable.message());
@@ -161,10 +161,10 @@ function addParts(
       key: `disk:${guest.cluster}/${guest.vmid}/${disk.key}`,
       label: `${name} ${disk.key}`,
       fields: {
-        virtual_machine: fact({ ref: key }),
-        name: atFirst(disk.key),
-        size: fact(megabytes(disk.sizeBytes)),
-        description: owned(descriptionOf(disk)),
+        virtual_machine: authoritative({ ref: key }),
+        name: onCreate(disk.key),
+        size: authoritative(megabytes(disk.sizeBytes)),
+        description: whileOwned(descriptionOf(disk)),
       },
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
@@ -175,7 +175,7 @@ function addParts(
       netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),
     );
   const addresses = parts.nics.flatMap((nic) => {
-    const owner = addNic(nic, whole, objects, overwrite.vm_interface_tags);
+    const owner = addNic(nic, guestWithParts, objects, overwrite.vm_interface_tags);
     return (nic.addresses ?? [])
       .filter((address) => !objects.isExcluded(address))
       .map((address) =>
@@ -193,7 +193,7 @@ function addParts(
   });
   const primary = (field: string, isV6: boolean): Record<string, DesiredField> => {
     const [first, ...fallbacks] = addresses.filter((address) => address.isV6 === isV6).map(({ ref }) => ref);
-    return first === undefined ? {} : { [field]: { ...whereEmpty(first), fallbacks } };
+    return first === undefined ? {} : { [field]: { ...ifEmpty(first), fallbacks } };
   };
   return { ...primary('primary_ip4', false), ...primary('primary_ip6', true) };
 }
@@ -208,7 +208,7 @@ function descriptionOf({ storage, format }: GuestDisk): string {
 /** Adds an interface and its MAC address, which is a separate object in NetBox. */
 function addNic(
   nic: GuestNic,
-  { guest, name, key, place }: GuestWithParts,
+  { guest, name, key, desiredCluster }: GuestWithParts,
   objects: DesiredObjects,
   overwritesTags: boolean,
 ): Ref {
@@ -224,11 +224,11 @@ function addNic(
           parent: ref.ref,
           label: `${nic.mac} on ${name} ${nic.name}`,
           tags: [syncTag],
-          tagUpkeep: 'once',
+          tagUpdatePolicy: 'once',
           fields: {
-            mac_address: fact(nic.mac),
-            assigned_object_type: fact('virtualization.vminterface'),
-            assigned_object_id: fact(ref),
+            mac_address: authoritative(nic.mac),
+            assigned_object_type: authoritative('virtualization.vminterface'),
+            assigned_object_id: authoritative(ref),
           },
         });
   return objects.add({
@@ -239,13 +239,13 @@ function addNic(
     label: `${name} ${nic.name}`,
     identity: identityOf([nic]),
     tags: [syncTag],
-    tagUpkeep: overwritesTags ? 'always' : 'once',
+    tagUpdatePolicy: overwritesTags ? 'always' : 'once',
     fields: {
-      virtual_machine: fact({ ref: key }),
-      name: atFirst(nic.name.slice(0, 64)),
-      enabled: fact(nic.enabled),
-      ...addVlan(nic.vlan, place, objects),
-      ...(mac === null ? {} : { primary_mac_address: fact(mac) }),
+      virtual_machine: authoritative({ ref: key }),
+      name: onCreate(nic.name.slice(0, 64)),
+      enabled: authoritative(nic.enabled),
+      ...addVlan(nic.vlan, desiredCluster, objects),
+      ...(mac === null ? {} : { primary_mac_address: authoritative(mac) }),
     },
   });
 }

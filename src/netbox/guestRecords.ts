@@ -3,7 +3,7 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
-import { atFirst, fact, type Ref, overwritable, type DesiredObject, type DesiredObjects } from './wanted.ts';
+import { onCreate, authoritative, type Ref, overwritable, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
@@ -33,15 +33,15 @@ export class GuestRecords {
     if (this.#guest.kind !== 'qemu') return;
     const { cloudInit } = this.#parts;
     const keys = cloudInit?.sshKeys?.trim() ?? '';
-    const isCut = keys.length > maxKeysLength;
-    const wholeKeys = isCut ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim() : keys;
-    this.#add('cloudInit', '', {
-      isSupport: cloudInit === null,
+    const isTruncated = keys.length > maxKeysLength;
+    const completeKeys = isTruncated ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim() : keys;
+    this.#addRecord('cloudInit', '', {
+      isOnDemand: cloudInit === null,
       fields: {
-        virtual_machine: fact(this.#vm),
+        virtual_machine: authoritative(this.#vm),
         ciuser: overwritable(overwrites, cloudInit?.user?.trim() ?? ''),
-        sshkeys: overwritable(overwrites, wholeKeys),
-        sshkeys_truncated: overwritable(overwrites, isCut),
+        sshkeys: overwritable(overwrites, completeKeys),
+        sshkeys_truncated: overwritable(overwrites, isTruncated),
         ipconfig0: overwritable(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
       },
     });
@@ -56,10 +56,10 @@ export class GuestRecords {
     for (const { key, storage } of this.#parts.disks ?? []) {
       const disk = { ref: `disk:${this.#id}/${key}` };
       const record = storages.get(storage ?? '') ?? null;
-      this.#add('diskState', key, {
+      this.#addRecord('diskState', key, {
         parent: disk.ref,
-        isSupport: record === null,
-        fields: { virtual_disk: fact(disk), proxbox_storage: fact(record) },
+        isOnDemand: record === null,
+        fields: { virtual_disk: authoritative(disk), proxbox_storage: authoritative(record) },
       });
     }
   }
@@ -68,14 +68,14 @@ export class GuestRecords {
   addBridges({ vm_interface_custom_fields: overwrites }: OverwriteFlags): void {
     const { cluster, node } = this.#guest;
     for (const { name, bridge } of this.#parts.nics) {
-      const card = this.#cardOf(name);
+      const nicRef = this.#interfaceRef(name);
       const ref = `deviceInterface:${cluster}/${node}/${bridge}`;
       const isListed = this.#objects.has(ref);
-      this.#add('vmInterfaceState', name, {
-        parent: card.ref,
-        isSupport: bridge === null,
+      this.#addRecord('vmInterfaceState', name, {
+        parent: nicRef.ref,
+        isOnDemand: bridge === null,
         fields: {
-          vm_interface: fact(card),
+          vm_interface: authoritative(nicRef),
           proxbox_bridge: overwritable(overwrites, isListed ? { ref } : null),
           proxbox_bridge_raw_value: overwritable(overwrites, isListed ? '' : (bridge ?? '')),
         },
@@ -88,41 +88,41 @@ export class GuestRecords {
    * later ones are bridges or VLANs on it. Interfaces with neither a NIC nor an address, such as loopback and
    * short-lived veth devices, are not created.
    */
-  addInside(): void {
+  addAgentInterfaces(): void {
     const claimed = new Set<string>();
-    for (const { name, mac, addresses } of this.#parts.inside ?? []) {
-      const nic = this.#parts.nics.find((card) => mac !== null && card.mac === mac);
-      const card = nic === undefined ? null : this.#cardOf(nic.name);
-      const own = card === null || claimed.has(card.ref) ? null : card;
-      if (own !== null) claimed.add(own.ref);
-      const inside = this.#add('guestInterface', name, {
-        parent: own?.ref ?? this.#vm.ref,
-        isSupport: card === null && addresses.length === 0,
+    for (const { name, mac, addresses } of this.#parts.agentInterfaces ?? []) {
+      const nic = this.#parts.nics.find((nicRef) => mac !== null && nicRef.mac === mac);
+      const nicRef = nic === undefined ? null : this.#interfaceRef(nic.name);
+      const linkedNic = nicRef === null || claimed.has(nicRef.ref) ? null : nicRef;
+      if (linkedNic !== null) claimed.add(linkedNic.ref);
+      const agentInterface = this.#addRecord('guestInterface', name, {
+        parent: linkedNic?.ref ?? this.#vm.ref,
+        isOnDemand: nicRef === null && addresses.length === 0,
         fields: {
-          virtual_machine: fact(this.#vm),
-          name: atFirst(name.slice(0, 128).trim()),
-          vm_interface: fact(own),
-          ...(card === null && addresses.length === 0 ? {} : { mac_address: fact(mac ?? '') }),
+          virtual_machine: authoritative(this.#vm),
+          name: onCreate(name.slice(0, 128).trim()),
+          vm_interface: authoritative(linkedNic),
+          ...(nicRef === null && addresses.length === 0 ? {} : { mac_address: authoritative(mac ?? '') }),
         },
       });
       // NetBox has only the addresses of virtual NICs.
-      for (const host of card === null
+      for (const host of nicRef === null
         ? []
-        : addresses.map(hostOf).filter((one) => !this.#objects.isExcluded(one))) {
-        const address = { ref: `ipAddress:${host}@${card?.ref}` };
-        this.#add('guestAddress', `${name}/${host}`, {
+        : addresses.map(hostOf).filter((candidate) => !this.#objects.isExcluded(candidate))) {
+        const address = { ref: `ipAddress:${host}@${nicRef?.ref}` };
+        this.#addRecord('guestAddress', `${name}/${host}`, {
           parent: address.ref,
-          fields: { guest_interface: fact(inside), ip_address: fact(address) },
+          fields: { guest_interface: authoritative(agentInterface), ip_address: authoritative(address) },
         });
       }
     }
   }
 
-  #cardOf(name: string): Ref {
+  #interfaceRef(name: string): Ref {
     return { ref: `vmInterface:${this.#id}/${name}` };
   }
 
-  #add(kind: NetBoxKind, name: string, object: Pick<DesiredObject, 'fields'> & Partial<DesiredObject>): Ref {
+  #addRecord(kind: NetBoxKind, name: string, object: Pick<DesiredObject, 'fields'> & Partial<DesiredObject>): Ref {
     return this.#objects.add({
       kind,
       key: `${kind}:${this.#id}${name === '' ? '' : `/${name}`}`,

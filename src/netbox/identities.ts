@@ -4,7 +4,7 @@ import {
   fieldOf,
   hasSyncTag,
   isRecord,
-  memoryOf,
+  sourceInfoOf,
   type ActualObject,
   type ActualObjects,
   textOf,
@@ -13,19 +13,19 @@ import { vmidField } from './sharedObjects.ts';
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The kinds whose NetBox objects store which Proxmox object they represent. */
-export const notedKinds = ['cluster', 'device', 'vm'] as const;
-export type NotedKind = (typeof notedKinds)[number];
+export const trackedKinds = ['cluster', 'device', 'vm'] as const;
+export type TrackedKind = (typeof trackedKinds)[number];
 
 /** Appended to the source ID of an object that another one has replaced in Proxmox: `lab/110 (replaced)`. */
 export const replacedSuffix = ' (replaced)';
 
 /** Whether an object is marked as replaced. */
 export function isReplaced(object: ActualObject): boolean {
-  return memoryOf(object)?.id.endsWith(replacedSuffix) === true;
+  return sourceInfoOf(object)?.id.endsWith(replacedSuffix) === true;
 }
 
 /** Returns the last part of a source ID: a node's name, a guest's VMID or a cluster's key. */
-export function ownName(id: string): string {
+export function localName(id: string): string {
   return id.slice(id.lastIndexOf('/') + 1).replace(replacedSuffix, '');
 }
 
@@ -33,7 +33,7 @@ export function ownName(id: string): string {
 export class Identities {
   readonly #actual: ActualObjects;
   readonly #desired: DesiredObjects;
-  readonly #noted = new MultiMap<string, ActualObject>();
+  readonly #tracked = new MultiMap<string, ActualObject>();
   /** Local names by kind and ID. */
   readonly #names = new Map<string, string>();
   /** Devices and VMs by kind, NetBox cluster ID and local name. */
@@ -43,46 +43,46 @@ export class Identities {
     this.#actual = actual;
     this.#desired = desired;
     const others = new Map([
-      ...namesIn('deviceState', 'device', 'proxmox_node_name', actual),
-      ...namesIn('vmState', 'virtual_machine', 'proxmox_vm_id', actual),
+      ...namesInSyncStates('deviceState', 'device', 'proxmox_node_name', actual),
+      ...namesInSyncStates('vmState', 'virtual_machine', 'proxmox_vm_id', actual),
     ]);
-    for (const kind of notedKinds)
+    for (const kind of trackedKinds)
       for (const object of actual.all(kind)) {
-        const id = memoryOf(object)?.id;
-        if (id !== undefined) this.#noted.add(`${kind}:${id}`, object);
+        const id = sourceInfoOf(object)?.id;
+        if (id !== undefined) this.#tracked.add(`${kind}:${id}`, object);
         const name =
           id === undefined
-            ? (others.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? vmidOn(object) : undefined))
-            : ownName(id);
+            ? (others.get(`${kind}:${object.id}`) ?? (hasSyncTag(object) ? legacyVmidOf(object) : undefined))
+            : localName(id);
         if (name === undefined) continue;
         this.#names.set(`${kind}:${object.id}`, name);
-        const place = `${kind}:${String(fieldOf(object, 'cluster'))}/${name}`;
-        if (!isReplaced(object)) this.#members.add(place, object);
+        const memberKey = `${kind}:${String(fieldOf(object, 'cluster'))}/${name}`;
+        if (!isReplaced(object)) this.#members.add(memberKey, object);
       }
   }
 
   /** Returns the objects whose source info has this key, oldest first. */
-  noted(key: string): readonly ActualObject[] {
-    return this.#noted.get(key);
+  tracked(key: string): readonly ActualObject[] {
+    return this.#tracked.get(key);
   }
 
   /**
    * Returns the devices or VMs with this local name in a NetBox cluster, regardless of which backend or configuration
    * synced them.
    */
-  members(kind: NotedKind, clusterId: number, name: string): readonly ActualObject[] {
+  members(kind: TrackedKind, clusterId: number, name: string): readonly ActualObject[] {
     return this.#members.get(`${kind}:${clusterId}/${name}`);
   }
 
-  /** Returns an object's {@link ownName}, or `null` if none is stored. */
+  /** Returns an object's {@link localName}, or `null` if none is stored. */
   nameOf(object: ActualObject): string | null {
     return this.#names.get(`${object.kind}:${object.id}`) ?? null;
   }
 
   /** Returns the cluster or device that a plugin record links to. Users can set these links too. */
-  linked({ kind, memory }: DesiredObject): ActualObject | undefined {
+  linked({ kind, sourceInfo }: DesiredObject): ActualObject | undefined {
     if (kind !== 'cluster' && kind !== 'device') return undefined;
-    const id = linkedId(kind, memory?.id ?? '', this.#desired, this.#actual);
+    const id = linkedId(kind, sourceInfo?.id ?? '', this.#desired, this.#actual);
     return id === null ? undefined : this.#actual.get(kind, id);
   }
 
@@ -90,19 +90,19 @@ export class Identities {
    * Whether a NetBox cluster that was synced under another key may be this cluster, because most of its guests match.
    * The key may have been renamed, or may come from another configuration.
    */
-  mayBe(cluster: DesiredObject, object: ActualObject): boolean {
-    const theirs = this.#actual
+  mayBeSameCluster(cluster: DesiredObject, object: ActualObject): boolean {
+    const actualGuests = this.#actual
       .all('vm')
       .filter((vm) => fieldOf(vm, 'cluster') === object.id)
-      .map((vm) => ({ vmid: Number(this.nameOf(vm)), name: memoryOf(vm)?.name ?? textOf(vm, 'name') }));
-    const ours = this.#desired
+      .map((vm) => ({ vmid: Number(this.nameOf(vm)), name: sourceInfoOf(vm)?.name ?? textOf(vm, 'name') }));
+    const desiredGuests = this.#desired
       .ofKind('vm')
       .filter((vm) => vm.cluster === cluster.cluster)
-      .map(({ memory, customFields }) => ({
+      .map(({ sourceInfo, customFields }) => ({
         vmid: Number(customFields[vmidField]),
-        name: memory?.name ?? '',
+        name: sourceInfo?.name ?? '',
       }));
-    return haveSameGuests(ours, theirs);
+    return haveSameGuests(desiredGuests, actualGuests);
   }
 }
 
@@ -125,7 +125,7 @@ export function linkedId(
 }
 
 /** Returns the local names in the plugin's sync states, keyed by the kind and ID of their owner. */
-function namesIn(
+function namesInSyncStates(
   kind: 'deviceState' | 'vmState',
   owner: 'device' | 'virtual_machine',
   field: string,
@@ -139,7 +139,7 @@ function namesIn(
 }
 
 /** Earlier versions of the plugin stored the VMID on the VM itself. */
-function vmidOn({ row }: ActualObject): string | undefined {
+function legacyVmidOf({ row }: ActualObject): string | undefined {
   const vmid = isRecord(row.custom_fields) ? row.custom_fields[vmidField] : null;
   return typeof vmid === 'number' ? String(vmid) : undefined;
 }

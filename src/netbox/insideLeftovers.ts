@@ -14,7 +14,7 @@ type Owner = Pick<Change, 'cluster' | 'subject'>;
  *
  * @param changes the planned changes to NetBox's own objects
  */
-export function findInsideLeftovers(
+export function findObsoleteAgentRecords(
   desired: DesiredObjects,
   actual: ActualObjects,
   matching: Matching,
@@ -22,38 +22,38 @@ export function findInsideLeftovers(
 ): Change[] {
   // If a kind could not be read, an unmatched record is not necessarily obsolete.
   const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
-    (kind) => !actual.unread.has(kind),
+    (kind) => !actual.readErrors.has(kind),
   );
-  const reporter = (card: ActualObject | undefined): Owner | undefined => {
-    const key = card === undefined ? null : matching.keyOf('vm', Number(fieldOf(card, 'virtual_machine')));
+  const reportingOwner = (nic: ActualObject | undefined): Owner | undefined => {
+    const key = nic === undefined ? null : matching.keyOf('vm', Number(fieldOf(nic, 'virtual_machine')));
     const vm = desired.get(key ?? '');
-    const isWhole = desired.get(`vmState:${vm?.memory?.id}`)?.whole.includes('guestInterface') === true;
-    return isComparable && isWhole && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
+    const isComplete = desired.get(`vmState:${vm?.sourceInfo?.id}`)?.completeKinds.includes('guestInterface') === true;
+    return isComparable && isComplete && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
   };
-  const left = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
+  const unmatched = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
     actual.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
-  const leaving = leavingAddresses(actual, changes);
+  const released = releasedAddresses(actual, changes);
   return [
-    ...left('guestAddress').flatMap((link) => {
-      const owner = leaving.get(fieldOf(link, 'ip_address')) ?? reporter(cardOf(link, actual));
+    ...unmatched('guestAddress').flatMap((link) => {
+      const owner = released.get(fieldOf(link, 'ip_address')) ?? reportingOwner(guestInterfaceOf(link, actual));
       return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
-    ...left('guestInterface').flatMap((card) => {
-      const owner = reporter(card);
-      return owner === undefined ? [] : [removalOf(card, owner, netboxChangeMessages.notReported())];
+    ...unmatched('guestInterface').flatMap((nic) => {
+      const owner = reportingOwner(nic);
+      return owner === undefined ? [] : [removalOf(nic, owner, netboxChangeMessages.notReported())];
     }),
   ];
 }
 
 /** Groups the guest address records by the ID of their VM. */
-export function addressRecordsByMachine(
+export function addressRecordsByVm(
   actual: ActualObjects,
 ): ReadonlyMap<unknown, readonly ActualObject[]> {
   const records = new Map<unknown, ActualObject[]>();
   for (const link of actual.all('guestAddress')) {
-    const card = cardOf(link, actual);
-    const machine = card === undefined ? null : fieldOf(card, 'virtual_machine');
-    records.set(machine, [...(records.get(machine) ?? []), link]);
+    const nic = guestInterfaceOf(link, actual);
+    const vmKey = nic === undefined ? null : fieldOf(nic, 'virtual_machine');
+    records.set(vmKey, [...(records.get(vmKey) ?? []), link]);
   }
   return records;
 }
@@ -65,24 +65,24 @@ export function removalOf(record: ActualObject, { cluster, subject }: Owner, rea
   return { action: 'remove', kind, key: `${kind}#${id}`, id, cluster, subject, label, reason, fields: [] };
 }
 
-function cardOf(link: ActualObject, actual: ActualObjects): ActualObject | undefined {
+function guestInterfaceOf(link: ActualObject, actual: ActualObjects): ActualObject | undefined {
   return actual.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
 }
 
 /** Returns the changes that move, renumber or remove an address (also with its interface), by address ID. */
-function leavingAddresses(actual: ActualObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
-  const leaving = new Map<unknown, Owner>();
-  const cards = new Map<unknown, Owner>();
+function releasedAddresses(actual: ActualObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
+  const released = new Map<unknown, Owner>();
+  const nics = new Map<unknown, Owner>();
   for (const change of changes) {
     const { kind, action, id, fields } = change;
-    if (kind === 'vmInterface' && action === 'remove') cards.set(id, change);
-    const isMoved = fields.some((one) => one.field === 'assigned_object_id' || isRenumbering(one));
-    if (kind === 'ipAddress' && (action === 'remove' || isMoved)) leaving.set(id, change);
+    if (kind === 'vmInterface' && action === 'remove') nics.set(id, change);
+    const isMoved = fields.some((candidate) => candidate.field === 'assigned_object_id' || isRenumbering(candidate));
+    if (kind === 'ipAddress' && (action === 'remove' || isMoved)) released.set(id, change);
   }
   for (const address of actual.all('ipAddress')) {
-    const isOfGuest = fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface';
-    const removal = isOfGuest ? cards.get(fieldOf(address, 'assigned_object_id')) : undefined;
-    if (removal !== undefined) leaving.set(address.id, removal);
+    const isOnVm = fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface';
+    const removal = isOnVm ? nics.get(fieldOf(address, 'assigned_object_id')) : undefined;
+    if (removal !== undefined) released.set(address.id, removal);
   }
-  return leaving;
+  return released;
 }

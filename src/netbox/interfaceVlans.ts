@@ -1,8 +1,8 @@
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import { fieldOf, isRecord, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
-import { fact, isRef, owned, type Ref, type DesiredObject, type DesiredObjects, whereEmpty } from './wanted.ts';
+import { authoritative, isRef, whileOwned, type Ref, type DesiredObject, type DesiredObjects, ifEmpty } from './wanted.ts';
 
 /** Each interface kind with its owner field and the owner's kind. */
 const interfaceKinds = [
@@ -12,16 +12,16 @@ const interfaceKinds = [
 
 /** Returns the desired VLAN of an interface, or `null` if it has none. */
 export function desiredVlan(
-  card: DesiredObject,
+  nic: DesiredObject,
   desired: DesiredObjects,
 ): { readonly ref: Ref; readonly vid: number } | null {
-  const ref = card.fields.untagged_vlan?.value;
+  const ref = nic.fields.untagged_vlan?.value;
   return isRef(ref) ? { ref, vid: Number(desired.get(ref.ref)?.fields.vid?.value) } : null;
 }
 
 /** Returns the VID of an interface's untagged VLAN in NetBox, or `null` if it has none. */
-export function vidOf(card: ActualObject | null): unknown {
-  const vlan = card?.row.untagged_vlan;
+export function vidOf(nic: ActualObject | null): unknown {
+  const vlan = nic?.row.untagged_vlan;
   return isRecord(vlan) ? vlan.vid : null;
 }
 
@@ -32,42 +32,42 @@ export function vidsToQuery(
   subjects: SubjectMatching,
 ): number[] {
   const vids = new Set(desired.ofKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
-  const isDue = interfaceKinds.some(([kind, field, ownerKind]) => {
+  const isRequired = interfaceKinds.some(([kind, field, ownerKind]) => {
     const current = new Set(
-      actual.all(kind).map((card) => {
-        const owner = actual.get(ownerKind, Number(fieldOf(card, field)));
-        const id = owner === undefined ? '' : memoryOf(owner)?.id;
+      actual.all(kind).map((nic) => {
+        const owner = actual.get(ownerKind, Number(fieldOf(nic, field)));
+        const id = owner === undefined ? '' : sourceInfoOf(owner)?.id;
         const match = subjects.of(`${ownerKind}:${id}`);
-        const name = recordedOwnership(card)?.part ?? textOf(card, 'name');
+        const name = recordedOwnership(nic)?.part ?? textOf(nic, 'name');
         return match.state === 'found' && match.object === owner
-          ? `${kind}:${id}/${name} ${vidOf(card)}`
+          ? `${kind}:${id}/${name} ${vidOf(nic)}`
           : '';
       }),
     );
-    return desired.ofKind(kind).some((card) => {
-      const vlan = desiredVlan(card, desired);
-      return vlan !== null && !current.has(`${card.key} ${vlan.vid}`);
+    return desired.ofKind(kind).some((nic) => {
+      const vlan = desiredVlan(nic, desired);
+      return vlan !== null && !current.has(`${nic.key} ${vlan.vid}`);
     });
   });
-  return isDue ? [...vids] : [];
+  return isRequired ? [...vids] : [];
 }
 
 /**
  * Assigns an interface to a VLAN. A mode that a user chose is kept, because changing it makes NetBox drop the tagged
  * VLANs.
  */
-export function inVlan(card: DesiredObject, vlan: Ref): DesiredObject {
-  return { ...card, fields: { ...card.fields, mode: whereEmpty('access'), untagged_vlan: fact(vlan) } };
+export function inVlan(nic: DesiredObject, vlan: Ref): DesiredObject {
+  return { ...nic, fields: { ...nic.fields, mode: ifEmpty('access'), untagged_vlan: authoritative(vlan) } };
 }
 
 /** Returns the interface without its VLAN field, which leaves the value in NetBox unchanged. */
-export function withoutVlan(card: DesiredObject): DesiredObject {
-  const { untagged_vlan: _vlan, ...fields } = card.fields;
-  return { ...card, fields };
+export function withoutVlan(nic: DesiredObject): DesiredObject {
+  const { untagged_vlan: _vlan, ...fields } = nic.fields;
+  return { ...nic, fields };
 }
 
 /** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
-export function untagged(card: DesiredObject, found: ActualObject, ownership: Ownership): DesiredObject {
-  if (!ownsField(ownership, found, 'untagged_vlan')) return card;
-  return { ...card, fields: { ...card.fields, mode: owned(null), untagged_vlan: owned(null) } };
+export function untagged(nic: DesiredObject, found: ActualObject, ownership: Ownership): DesiredObject {
+  if (!ownsField(ownership, found, 'untagged_vlan')) return nic;
+  return { ...nic, fields: { ...nic.fields, mode: whileOwned(null), untagged_vlan: whileOwned(null) } };
 }

@@ -1,17 +1,17 @@
 /** Describes one kind of NetBox object. */
-export interface KindFacts {
+export interface KindDefinition {
   /** Route below `/api`. */
   readonly path: string;
   /** Display name, such as `virtual machine`. */
   readonly noun: string;
   /** The fields that are compared or used for matching. List requests ask only for these. */
-  readonly reads: readonly string[];
+  readonly readFields: readonly string[];
   /** The relations that NetBox requires for a new object. */
-  readonly needs?: readonly string[];
+  readonly requiredFields?: readonly string[];
   /** True for a read-only kind that the token does not need permission to view. */
   readonly isOptional?: boolean;
   /** For a plugin record: the fields that identify it. */
-  readonly by?: readonly string[];
+  readonly keyFields?: readonly string[];
 }
 
 /**
@@ -28,35 +28,35 @@ export const optionalGuestFields: readonly string[] = [
 ];
 
 /** The synced kinds in write order, with referenced kinds first. Field names are those of NetBox's REST API. */
-export const kindFacts = {
+export const kindDefinitions = {
   tag: {
     path: '/extras/tags/',
     noun: 'tag',
-    reads: ['name', 'slug', 'color', 'description', 'object_types'],
+    readFields: ['name', 'slug', 'color', 'description', 'object_types'],
   },
   customField: {
     path: '/extras/custom-fields/',
     noun: 'custom field',
-    reads: ['name', 'type', 'object_types', 'default'],
+    readFields: ['name', 'type', 'object_types', 'default'],
   },
-  tenantGroup: { path: '/tenancy/tenant-groups/', noun: 'tenant group', reads: ['name', 'slug'] },
-  tenant: { path: '/tenancy/tenants/', noun: 'tenant', reads: ['name', 'slug'], needs: ['group'] },
-  manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', reads: ['name', 'slug'] },
+  tenantGroup: { path: '/tenancy/tenant-groups/', noun: 'tenant group', readFields: ['name', 'slug'] },
+  tenant: { path: '/tenancy/tenants/', noun: 'tenant', readFields: ['name', 'slug'], requiredFields: ['group'] },
+  manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', readFields: ['name', 'slug'] },
   deviceType: {
     path: '/dcim/device-types/',
     noun: 'device type',
-    reads: ['model', 'slug'],
-    needs: ['manufacturer'],
+    readFields: ['model', 'slug'],
+    requiredFields: ['manufacturer'],
   },
-  role: { path: '/dcim/device-roles/', noun: 'role', reads: ['name', 'slug'] },
-  site: { path: '/dcim/sites/', noun: 'site', reads: ['name', 'slug', 'region', 'group'] },
-  platform: { path: '/dcim/platforms/', noun: 'platform', reads: ['name', 'slug'] },
-  clusterType: { path: '/virtualization/cluster-types/', noun: 'cluster type', reads: ['name', 'slug'] },
-  vmType: { path: '/virtualization/virtual-machine-types/', noun: 'VM type', reads: ['name', 'slug'] },
+  role: { path: '/dcim/device-roles/', noun: 'role', readFields: ['name', 'slug'] },
+  site: { path: '/dcim/sites/', noun: 'site', readFields: ['name', 'slug', 'region', 'group'] },
+  platform: { path: '/dcim/platforms/', noun: 'platform', readFields: ['name', 'slug'] },
+  clusterType: { path: '/virtualization/cluster-types/', noun: 'cluster type', readFields: ['name', 'slug'] },
+  vmType: { path: '/virtualization/virtual-machine-types/', noun: 'VM type', readFields: ['name', 'slug'] },
   cluster: {
     path: '/virtualization/clusters/',
     noun: 'cluster',
-    reads: [
+    readFields: [
       'name',
       'type',
       'status',
@@ -68,12 +68,12 @@ export const kindFacts = {
       'tags',
       'custom_fields',
     ],
-    needs: ['type', 'scope_id'],
+    requiredFields: ['type', 'scope_id'],
   },
   device: {
     path: '/dcim/devices/',
     noun: 'device',
-    reads: [
+    readFields: [
       'name',
       'device_type',
       'role',
@@ -88,25 +88,25 @@ export const kindFacts = {
       'custom_fields',
       'interface_count',
     ],
-    needs: ['device_type', 'role', 'site'],
+    requiredFields: ['device_type', 'role', 'site'],
   },
   // Read only to determine the scope of its VLANs.
-  vlanGroup: { path: '/ipam/vlan-groups/', noun: 'VLAN group', reads: ['name', 'scope_type', 'scope_id'] },
+  vlanGroup: { path: '/ipam/vlan-groups/', noun: 'VLAN group', readFields: ['name', 'scope_type', 'scope_id'] },
   vlan: {
     path: '/ipam/vlans/',
     noun: 'VLAN',
-    reads: ['vid', 'name', 'site', 'group', 'tenant'],
-    needs: ['site'],
+    readFields: ['vid', 'name', 'site', 'group', 'tenant'],
+    requiredFields: ['site'],
   },
   deviceInterface: {
     path: '/dcim/interfaces/',
     noun: 'interface',
-    reads: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'vrf', 'tags', 'custom_fields'],
+    readFields: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'vrf', 'tags', 'custom_fields'],
   },
   vm: {
     path: '/virtualization/virtual-machines/',
     noun: 'virtual machine',
-    reads: [
+    readFields: [
       'name',
       'status',
       'site',
@@ -132,7 +132,7 @@ export const kindFacts = {
   vmInterface: {
     path: '/virtualization/interfaces/',
     noun: 'interface',
-    reads: [
+    readFields: [
       'virtual_machine',
       'name',
       'enabled',
@@ -155,25 +155,25 @@ export const kindFacts = {
   macAddress: {
     path: '/dcim/mac-addresses/',
     noun: 'MAC address',
-    reads: ['mac_address', 'assigned_object_type', 'assigned_object_id', 'assigned_object'],
+    readFields: ['mac_address', 'assigned_object_type', 'assigned_object_id', 'assigned_object'],
   },
   disk: {
     path: '/virtualization/virtual-disks/',
     noun: 'disk',
-    reads: ['virtual_machine', 'name', 'size', 'description', 'owner', 'tags', 'custom_fields'],
+    readFields: ['virtual_machine', 'name', 'size', 'description', 'owner', 'tags', 'custom_fields'],
   },
-  vrf: { path: '/ipam/vrfs/', noun: 'VRF', reads: ['name', 'rd'], isOptional: true },
-  prefix: { path: '/ipam/prefixes/', noun: 'prefix', reads: ['prefix', 'vrf', 'status'], isOptional: true },
+  vrf: { path: '/ipam/vrfs/', noun: 'VRF', readFields: ['name', 'rd'], isOptional: true },
+  prefix: { path: '/ipam/prefixes/', noun: 'prefix', readFields: ['prefix', 'vrf', 'status'], isOptional: true },
   ipRange: {
     path: '/ipam/ip-ranges/',
     noun: 'IP range',
-    reads: ['start_address', 'end_address', 'vrf', 'mark_populated'],
+    readFields: ['start_address', 'end_address', 'vrf', 'mark_populated'],
     isOptional: true,
   },
   ipAddress: {
     path: '/ipam/ip-addresses/',
     noun: 'IP address',
-    reads: [
+    readFields: [
       'address',
       'vrf',
       'status',
@@ -193,13 +193,13 @@ export const kindFacts = {
     ],
   },
   pluginCluster: record('/proxmox-clusters/', 'cluster record', ['endpoint', 'name'], {
-    reads: ['netbox_cluster', 'mode', 'nodes_count', 'quorate'],
+    readFields: ['netbox_cluster', 'mode', 'nodes_count', 'quorate'],
   }),
   clusterState: record('/sync-state/clusters/', 'cluster link', ['cluster'], {
-    reads: ['proxmox_cluster', 'proxmox_cluster_name'],
+    readFields: ['proxmox_cluster', 'proxmox_cluster_name'],
   }),
   pluginNode: record('/proxmox-nodes/', 'node record', ['endpoint', 'name'], {
-    reads: [
+    readFields: [
       'proxmox_cluster',
       'netbox_device',
       'ip_address',
@@ -211,10 +211,10 @@ export const kindFacts = {
     ],
   }),
   deviceState: record('/sync-state/devices/', 'device link', ['device'], {
-    reads: ['proxmox_node', 'proxmox_node_name', 'proxmox_cluster_name'],
+    readFields: ['proxmox_node', 'proxmox_node_name', 'proxmox_cluster_name'],
   }),
   pluginStorage: record('/storage/', 'storage', ['cluster', 'name'], {
-    reads: [
+    readFields: [
       'storage_type',
       'content',
       'nodes',
@@ -241,7 +241,7 @@ export const kindFacts = {
     ],
   }),
   vmState: record('/sync-state/virtual-machines/', 'guest link', ['virtual_machine'], {
-    reads: [
+    readFields: [
       'proxmox_node',
       'proxmox_node_name',
       'proxmox_cluster_name',
@@ -251,28 +251,28 @@ export const kindFacts = {
     ],
   }),
   cloudInit: record('/vm-cloudinit/', 'cloud-init record', ['virtual_machine'], {
-    reads: ['ciuser', 'sshkeys', 'sshkeys_truncated', 'ipconfig0'],
+    readFields: ['ciuser', 'sshkeys', 'sshkeys_truncated', 'ipconfig0'],
   }),
   diskState: record('/sync-state/virtual-disks/', 'disk link', ['virtual_disk'], {
-    reads: ['proxbox_storage'],
-    needs: ['virtual_disk'],
+    readFields: ['proxbox_storage'],
+    requiredFields: ['virtual_disk'],
   }),
   vmInterfaceState: record('/sync-state/vm-interfaces/', 'interface link', ['vm_interface'], {
-    reads: ['proxbox_bridge', 'proxbox_bridge_raw_value'],
-    needs: ['vm_interface'],
+    readFields: ['proxbox_bridge', 'proxbox_bridge_raw_value'],
+    requiredFields: ['vm_interface'],
   }),
   guestInterface: record('/guest-vm-interfaces/', 'guest interface', ['virtual_machine', 'name'], {
-    reads: ['vm_interface', 'mac_address'],
+    readFields: ['vm_interface', 'mac_address'],
   }),
   guestAddress: record('/guest-vm-interface-addresses/', 'guest address', ['guest_interface', 'ip_address'], {
-    reads: [],
-    needs: ['guest_interface', 'ip_address'],
+    readFields: [],
+    requiredFields: ['guest_interface', 'ip_address'],
   }),
   snapshot: record('/snapshots/', 'snapshot', ['virtual_machine', 'name'], {
-    reads: ['proxmox_storage', 'vmid', 'node', 'description', 'snaptime', 'parent', 'subtype', 'status'],
+    readFields: ['proxmox_storage', 'vmid', 'node', 'description', 'snaptime', 'parent', 'subtype', 'status'],
   }),
   backup: record('/backups/', 'backup', ['virtual_machine', 'volume_id'], {
-    reads: [
+    readFields: [
       'proxmox_storage',
       'storage',
       'vmid',
@@ -285,7 +285,7 @@ export const kindFacts = {
     ],
   }),
   task: record('/task-history/', 'task', ['upid'], {
-    reads: [
+    readFields: [
       'virtual_machine',
       'vm_type',
       'node',
@@ -301,7 +301,7 @@ export const kindFacts = {
     ],
   }),
   replication: record('/replications/', 'replication', ['endpoint', 'replication_id'], {
-    reads: [
+    readFields: [
       'virtual_machine',
       'proxmox_node',
       'guest',
@@ -315,21 +315,21 @@ export const kindFacts = {
     ],
   }),
   backupJob: record('/backup-routines/', 'backup job', ['endpoint', 'job_id'], {
-    reads: ['enabled', 'schedule', 'node', 'storage', 'selection', 'comment', 'status'],
+    readFields: ['enabled', 'schedule', 'node', 'storage', 'selection', 'comment', 'status'],
   }),
-} as const satisfies Readonly<Record<string, KindFacts>>;
+} as const satisfies Readonly<Record<string, KindDefinition>>;
 
 /** Defines a kind of record that the netbox-proxbox plugin adds to NetBox. */
 function record(
   path: string,
   noun: string,
-  by: readonly string[],
-  { reads, needs = [] }: Pick<KindFacts, 'reads' | 'needs'>,
-): KindFacts & { readonly by: readonly string[] } {
-  return { path: `/plugins/proxbox${path}`, noun, by, needs, reads: [...by, ...reads] };
+  keyFields: readonly string[],
+  { readFields, requiredFields = [] }: Pick<KindDefinition, 'readFields' | 'requiredFields'>,
+): KindDefinition & { readonly keyFields: readonly string[] } {
+  return { path: `/plugins/proxbox${path}`, noun, keyFields, requiredFields, readFields: [...keyFields, ...readFields] };
 }
 
-export type NetBoxKind = keyof typeof kindFacts;
+export type NetBoxKind = keyof typeof kindDefinitions;
 
 /** NetBox's names of the object types that carry an ownership record. */
 export const objectTypes = {
@@ -348,15 +348,15 @@ export function hasOwnershipRecord(kind: NetBoxKind): kind is keyof typeof objec
 }
 
 /** All kinds, parents first. */
-export const netBoxKinds = Object.keys(kindFacts) as NetBoxKind[];
+export const netBoxKinds = Object.keys(kindDefinitions) as NetBoxKind[];
 
 /** The kinds that exist only if the plugin is installed. */
-export const pluginKinds = netBoxKinds.filter((kind) => 'by' in kindFacts[kind]);
+export const pluginKinds = netBoxKinds.filter((kind) => 'keyFields' in kindDefinitions[kind]);
 
 /** The kinds whose removals run first, in this order, because they can block their replacements or other removals. */
 export const firstRemovedKinds: readonly NetBoxKind[] = ['guestAddress', 'guestInterface'];
 
 /** Returns a kind's position in the write order. */
-export function rankOf(kind: NetBoxKind): number {
+export function writeRankOf(kind: NetBoxKind): number {
   return netBoxKinds.indexOf(kind);
 }

@@ -14,25 +14,25 @@ const parts = {
 } as const;
 type PartKind = keyof typeof parts;
 
-export interface Leftovers {
+export interface ObsoleteParts {
   readonly removals: readonly Change[];
   /** Remarks about parts that are kept although Proxmox does not have them. */
   readonly remarks: readonly Remark[];
 }
 
 /** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
-export function findLeftovers(
+export function findObsoleteParts(
   desired: DesiredObjects,
   actual: ActualObjects,
   matching: MatchResults,
-): Leftovers {
+): ObsoleteParts {
   const removals: Change[] = [];
   const remarks: Remark[] = [];
   const addresses = addressesByInterface(actual);
   for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
     for (const object of actual.all(kind)) {
       const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, desired, matching);
-      if (owner === undefined || !isKnownCompletely(kind, object, owner, desired)) continue;
+      if (owner === undefined || !isFullyReported(kind, object, owner, desired)) continue;
       const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
       const label = kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`;
       const { cluster } = owner;
@@ -81,8 +81,8 @@ export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, A
 }
 
 /** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
-export function hasUnreadAddresses(card: ActualObject, read: readonly ActualObject[]): boolean {
-  const count = fieldOf(card, 'count_ipaddresses');
+export function hasUnreadAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
+  const count = fieldOf(nic, 'count_ipaddresses');
   return typeof count !== 'number' || count > read.length;
 }
 
@@ -97,13 +97,13 @@ function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, 
  * A guest that reports no address of a family may be waiting for DHCP or a router advertisement, so that family is
  * treated as unknown.
  */
-function isKnownCompletely(
+function isFullyReported(
   kind: PartKind,
   object: ActualObject,
   owner: DesiredObject,
   desired: DesiredObjects,
 ): boolean {
-  if (kind !== 'ipAddress') return owner.whole.includes(kind);
+  if (kind !== 'ipAddress') return owner.completeKinds.includes(kind);
   const address = textOf(object, 'address');
   const isV6 = address.includes(':');
   return (
@@ -113,13 +113,13 @@ function isKnownCompletely(
 
 /** Lists the user data that NetBox would delete or unlink together with an interface. */
 function attachedData(
-  card: ActualObject,
+  nic: ActualObject,
   addresses: readonly ActualObject[],
   actual: ActualObjects,
   matching: MatchResults,
 ): string[] {
   const hasUserAddress =
-    hasUnreadAddresses(card, addresses) ||
+    hasUnreadAddresses(nic, addresses) ||
     addresses.some(
       (address) =>
         matching.keyOf('ipAddress', address.id) === null &&
@@ -127,7 +127,7 @@ function attachedData(
     );
   const isNamed = actual
     .all('vmInterface')
-    .some((other) => fieldOf(other, 'parent') === card.id || fieldOf(other, 'bridge') === card.id);
+    .some((other) => fieldOf(other, 'parent') === nic.id || fieldOf(other, 'bridge') === nic.id);
   return [
     ...(hasUserAddress ? [netboxChangeMessages.ipAddresses()] : []),
     ...(isNamed ? [netboxChangeMessages.childInterfaces()] : []),

@@ -6,11 +6,11 @@ import {
   fieldOf,
   hasSyncTag,
   isRecord,
-  memoryOf,
+  sourceInfoOf,
   type ActualObject,
   textOf,
 } from './present.ts';
-import { legacyVlanField, memoryField } from './sharedObjects.ts';
+import { legacyVlanField, sourceInfoField } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
 import { fingerprintOf } from './valueFingerprint.ts';
 
@@ -20,11 +20,11 @@ import { fingerprintOf } from './valueFingerprint.ts';
  * doubt, a value belongs to the user.
  */
 export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<unknown>): Ownership {
-  const memory = memoryOf(object);
-  const isSynced = memory !== null || hasSyncTag(object);
-  const origin = memory?.adopted === true ? 'adopted' : isSynced ? 'created' : 'linked';
+  const sourceInfo = sourceInfoOf(object);
+  const isSynced = sourceInfo !== null || hasSyncTag(object);
+  const origin = sourceInfo?.adopted === true ? 'adopted' : isSynced ? 'created' : 'linked';
   const values = { ...(origin === 'created' ? writtenValues(object, dnsNames) : {}), ...vlanValues(object) };
-  const { tags } = legacyNote(object);
+  const { tags } = legacySourceInfo(object);
   return {
     origin,
     fields: Object.fromEntries(Object.entries(values).map(([name, value]) => [name, fingerprintOf(value)])),
@@ -33,30 +33,30 @@ export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<un
 }
 
 function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
-  const ifOurs = (name: string, isOurs: (text: string) => boolean): Record<string, string> => {
+  const ifOwned = (name: string, isOwned: (text: string) => boolean): Record<string, string> => {
     const text = textOf(object, name);
-    return text !== '' && isOurs(text) ? { [name]: text } : {};
+    return text !== '' && isOwned(text) ? { [name]: text } : {};
   };
   switch (object.kind) {
     case 'vm': {
-      const { comments, role } = legacyNote(object);
+      const { comments, role } = legacySourceInfo(object);
       const description = textOf(object, 'description');
       return {
-        ...ifOurs('comments', (text) => comments === true && notesOf(text).title === description),
+        ...ifOwned('comments', (text) => comments === true && notesOf(text).title === description),
         ...(typeof role === 'number' ? { role } : {}),
       };
     }
     case 'disk':
-      return ifOurs('description', (text) => /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text));
+      return ifOwned('description', (text) => /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text));
     case 'vmInterface': {
       const mac = object.row.primary_mac_address;
       return isRecord(mac) ? { primary_mac_address: mac.mac_address } : {};
     }
     case 'ipAddress':
       return {
-        ...ifOurs('address', () => true),
-        ...ifOurs('status', (status) => status === 'active'),
-        ...ifOurs(
+        ...ifOwned('address', () => true),
+        ...ifOwned('status', (status) => status === 'active'),
+        ...ifOwned(
           'dns_name',
           (name) => dnsNames.has(name) || name === assigneeOf(object)?.name.toLowerCase(),
         ),
@@ -73,7 +73,7 @@ function vlanValues(object: ActualObject): Record<string, unknown> {
   return { untagged_vlan: vid, ...(fieldOf(object, 'mode') === 'access' ? { mode: 'access' } : {}) };
 }
 
-function legacyNote(object: ActualObject): Readonly<Record<string, unknown>> {
-  const note = customValuesOf(object)[memoryField];
-  return isRecord(note) ? note : {};
+function legacySourceInfo(object: ActualObject): Readonly<Record<string, unknown>> {
+  const sourceValue = customValuesOf(object)[sourceInfoField];
+  return isRecord(sourceValue) ? sourceValue : {};
 }

@@ -1,12 +1,12 @@
-import type { Evidence } from './evidence.ts';
+import type { MatchIndex } from './evidence.ts';
 import { isSameName } from './hostNames.ts';
 import type { Identities } from './identities.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
-import { assigneeOf, fieldOf, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A rule that finds NetBox objects which probably represent a desired object. */
-export interface Clue {
+export interface MatchRule {
   /** Describes the origin of a match that has a different name in NetBox. */
   readonly describe: (params: { readonly name: string }) => string;
   /** @param clusterId the NetBox cluster of the desired device or VM, or `null` if it does not exist yet */
@@ -16,20 +16,20 @@ export interface Clue {
 interface Sources {
   readonly desired: DesiredObjects;
   readonly actual: ActualObjects;
-  readonly evidence: Evidence;
+  readonly matchIndex: MatchIndex;
   readonly identities: Identities;
 }
 
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
-export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): Clue[] {
-  const { actual, evidence } = sources;
-  const named = (isExact: boolean): Clue['find'] => {
+export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): MatchRule[] {
+  const { actual, matchIndex } = sources;
+  const named = (isExact: boolean): MatchRule['find'] => {
     return (desired, clusterId) =>
       namesOf(desired)
         .flatMap((name) =>
-          evidence.named(kind, name).filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
+          matchIndex.named(kind, name).filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
         )
-        .filter((object) => isUnnoted(object) && (kind === 'cluster' || isNear(object, clusterId)))
+        .filter((object) => isUntracked(object) && (kind === 'cluster' || isInClusterOrUnassigned(object, clusterId)))
         .sort((a, b) => Number(fieldOf(a, 'cluster') === null) - Number(fieldOf(b, 'cluster') === null));
   };
   const byName = { describe: netboxChangeMessages.originManualAs, find: named(true) };
@@ -45,23 +45,23 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
       {
         describe: netboxChangeMessages.originManualAs,
         find: (cluster) =>
-          evidence
+          matchIndex
             .named(kind, cluster.label)
-            .filter((object) => !isUnnoted(object) && sources.identities.mayBe(cluster, object)),
+            .filter((object) => !isUntracked(object) && sources.identities.mayBeSameCluster(cluster, object)),
       },
     ];
-  const byAddress: Clue = {
+  const byAddress: MatchRule = {
     describe: netboxChangeMessages.originSameIp,
     find: (desired, clusterId) => ownersOfAddresses(desired, clusterId, sources),
   };
   if (kind === 'device') return [byAddress, byName, byShortName];
-  const byMac: Clue = {
+  const byMac: MatchRule = {
     describe: netboxChangeMessages.originSameMac,
     find: ({ identity }) =>
-      evidence
+      matchIndex
         .withMacs(identity?.macs ?? [])
         .flatMap(({ id }) => actual.get('vm', id) ?? [])
-        .filter(isUnnoted),
+        .filter(isUntracked),
   };
   // Guests share addresses and get them from DHCP, so a name is stronger evidence than an address.
   return [byMac, byName, byShortName, byAddress];
@@ -71,16 +71,16 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
  * Returns the names under which a user may have entered an object. A standalone node's cluster is often named as in
  * the configuration.
  */
-export function namesOf({ kind, label, memory }: DesiredObject): string[] {
-  const other = kind === 'cluster' ? memory?.id : memory?.name;
+export function namesOf({ kind, label, sourceInfo }: DesiredObject): string[] {
+  const other = kind === 'cluster' ? sourceInfo?.id : sourceInfo?.name;
   return other === undefined || other === '' || other === label ? [label] : [label, other];
 }
 
-function isUnnoted(object: ActualObject): boolean {
-  return memoryOf(object) === null;
+function isUntracked(object: ActualObject): boolean {
+  return sourceInfoOf(object) === null;
 }
 
-function isNear(object: ActualObject, clusterId: number | null): boolean {
+function isInClusterOrUnassigned(object: ActualObject, clusterId: number | null): boolean {
   const cluster = fieldOf(object, 'cluster');
   return cluster === null || cluster === clusterId;
 }
@@ -92,41 +92,41 @@ function isNear(object: ActualObject, clusterId: number | null): boolean {
 function ownersOfAddresses(
   { kind, identity }: DesiredObject,
   clusterId: number | null,
-  { actual, evidence }: Sources,
+  { actual, matchIndex }: Sources,
 ): ActualObject[] {
   return (identity?.hosts ?? [])
-    .flatMap((host) => evidence.addresses(host))
+    .flatMap((host) => matchIndex.addresses(host))
     .flatMap((address) => {
       const assignee = assigneeOf(address);
       const owner = assignee?.kind === kind ? actual.get(kind, assignee.id) : undefined;
-      if (owner === undefined || !isUnnoted(owner)) return [];
+      if (owner === undefined || !isUntracked(owner)) return [];
       const isPrimary = ['primary_ip4', 'primary_ip6'].some((name) => fieldOf(owner, name) === address.id);
       const isMember = clusterId !== null && fieldOf(owner, 'cluster') === clusterId;
       // The same address in a VRF is often another host.
       if (fieldOf(address, 'vrf') !== null && !isMember) return [];
-      return kind === 'device' || (isPrimary && isNear(owner, clusterId)) ? [owner] : [];
+      return kind === 'device' || (isPrimary && isInClusterOrUnassigned(owner, clusterId)) ? [owner] : [];
     });
 }
 
 /** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
 function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualObject[] {
-  const { desired, actual, evidence } = sources;
+  const { desired, actual, matchIndex } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
     const members = desired.ofKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
-      const twins = [
-        ...namesOf(member).flatMap((name) => evidence.named(kind, name)),
-        ...evidence.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
+      const duplicates = [
+        ...namesOf(member).flatMap((name) => matchIndex.named(kind, name)),
+        ...matchIndex.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];
-      for (const id of new Set(twins.map((twin) => fieldOf(twin, 'cluster'))))
+      for (const id of new Set(duplicates.map((duplicate) => fieldOf(duplicate, 'cluster'))))
         votes.set(id, (votes.get(id) ?? 0) + 1);
     }
     return [...votes]
       .filter(([, count]) => count * 2 > members.length && (kind === 'device' || count >= 2))
       .sort(([, a], [, b]) => b - a)
       .flatMap(([id]) => actual.get('cluster', Number(id)) ?? [])
-      .filter(isUnnoted);
+      .filter(isUntracked);
   });
 }

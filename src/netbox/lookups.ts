@@ -1,9 +1,9 @@
 import { hostOf } from './addressObjects.ts';
 import { isSameName } from './hostNames.ts';
-import { linkedId, type NotedKind } from './identities.ts';
+import { linkedId, type TrackedKind } from './identities.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
-import { assigneeOf, fieldOf, memoryOf, type ActualObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, sourceInfoOf, type ActualObjects, textOf } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
@@ -19,7 +19,7 @@ export function clusterIds(desired: DesiredObjects, actual: ActualObjects): numb
     .all('cluster')
     .filter(
       (object) =>
-        memoryOf(object) !== null ||
+        sourceInfoOf(object) !== null ||
         linked.has(object.id) ||
         clusters.some(({ label }) => isSameName(label, textOf(object, 'name'))),
     )
@@ -32,13 +32,13 @@ export function linkedIds(
   desired: DesiredObjects,
   actual: ActualObjects,
 ): number[] {
-  return unnoted(kind, desired, actual).flatMap(
-    ({ memory }) => linkedId(kind, memory?.id ?? '', desired, actual) ?? [],
+  return untracked(kind, desired, actual).flatMap(
+    ({ sourceInfo }) => linkedId(kind, sourceInfo?.id ?? '', desired, actual) ?? [],
   );
 }
 
 /** Returns the IDs of the objects that are matched or await an adoption decision. */
-export function matchedIds(kind: NotedKind, desired: DesiredObjects, subjects: SubjectMatching): number[] {
+export function matchedIds(kind: TrackedKind, desired: DesiredObjects, subjects: SubjectMatching): number[] {
   return desired.ofKind(kind).flatMap(({ key }) => {
     const match = subjects.of(key);
     return 'object' in match ? [match.object.id] : [];
@@ -47,26 +47,26 @@ export function matchedIds(kind: NotedKind, desired: DesiredObjects, subjects: S
 
 /** Returns the desired objects without a tracked match so far. Users may have entered them anywhere, under any name. */
 export function unidentified(
-  kind: NotedKind,
+  kind: TrackedKind,
   desired: DesiredObjects,
   subjects: SubjectMatching,
 ): DesiredObject[] {
   return desired.ofKind(kind).filter(({ key }) => {
     const match = subjects.of(key);
-    return match.state !== 'found' || match.answered !== undefined || memoryOf(match.object) === null;
+    return match.state !== 'found' || match.adoptionOrigin !== undefined || sourceInfoOf(match.object) === null;
   });
 }
 
 /** Returns the IDs of unread devices or VMs whose addresses or interfaces match a desired object. */
-export function hintedIds(
+export function inferredOwnerIds(
   kind: 'device' | 'vm',
   desired: DesiredObjects,
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
   const owners = unidentified(kind, desired, subjects).flatMap((object) => [
-    ...subjects.hintedOwners(object),
-    ...subjects.evidence.ownersOf(object.identity?.hosts ?? []),
+    ...subjects.inferredOwners(object),
+    ...subjects.matchIndex.ownersOf(object.identity?.hosts ?? []),
   ]);
   return [
     ...new Set(
@@ -78,16 +78,16 @@ export function hintedIds(
 }
 
 /** Returns the desired objects that no source info in NetBox refers to. */
-export function unnoted(kind: NotedKind, desired: DesiredObjects, actual: ActualObjects): DesiredObject[] {
-  const noted = new Set(actual.all(kind).map((object) => memoryOf(object)?.id));
-  return desired.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
+export function untracked(kind: TrackedKind, desired: DesiredObjects, actual: ActualObjects): DesiredObject[] {
+  const tracked = new Set(actual.all(kind).map((object) => sourceInfoOf(object)?.id));
+  return desired.ofKind(kind).filter(({ sourceInfo }) => !tracked.has(sourceInfo?.id));
 }
 
 /**
  * Whether manufacturers, sites, platforms and cluster types must be read. Only new objects and overwritten fields
  * refer to them.
  */
-export function namesNewThings(
+export function needsReferenceLists(
   desired: DesiredObjects,
   actual: ActualObjects,
   subjects: SubjectMatching,
@@ -95,7 +95,7 @@ export function namesNewThings(
   return (
     (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, desired, subjects).length > 0) ||
     isListNeeded('deviceType', desired, actual) ||
-    desired.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
+    desired.ofKind('vm').some(({ fields }) => fields.platform?.updatePolicy === 'always')
   );
 }
 
@@ -105,7 +105,7 @@ export function addressesToQuery(
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): DesiredObject[] {
-  const placed = new Set(
+  const assigned = new Set(
     actual.all('ipAddress').map((address) => {
       const owner = assigneeOf(address);
       return `${hostOf(textOf(address, 'address'))} ${owner?.kind} ${owner?.id}`;
@@ -115,7 +115,7 @@ export function addressesToQuery(
     const match = subjects.of(desired.subjectOf(key));
     return (
       !('object' in match) ||
-      !placed.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)
+      !assigned.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)
     );
   });
 }
@@ -124,7 +124,7 @@ export function addressesToQuery(
  * The owner kind of each plugin record that belongs to a NetBox object. The other records belong to a Proxmox
  * endpoint.
  */
-const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
+const recordOwners: Partial<Record<NetBoxKind, TrackedKind>> = {
   clusterState: 'cluster',
   pluginStorage: 'cluster',
   deviceState: 'device',
@@ -144,14 +144,14 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 export function recordKindsToQuery(desired: DesiredObjects, actual: ActualObjects): NetBoxKind[] {
   if (desired.ofKind('pluginCluster').length === 0) return [];
   const hasClusters = clusterIds(desired, actual).length > 0 || actual.wasRequested('vmInterface');
-  const mayBeThere = (owner: NotedKind | undefined): boolean =>
+  const mayExist = (owner: TrackedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && actual.all(owner).length > 0);
   // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
-  const seesBackups =
+  const canListBackups =
     desired.ofKind('backup').length > 0 ||
-    desired.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
+    desired.ofKind('pluginCluster').some(({ completeKinds }) => completeKinds.includes('backup'));
   return pluginKinds.filter(
-    (kind) => !actual.wasRequested(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
+    (kind) => !actual.wasRequested(kind) && mayExist(recordOwners[kind]) && (kind !== 'backup' || canListBackups),
   );
 }
 

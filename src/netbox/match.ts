@@ -9,7 +9,7 @@ export type Match =
       /** True if a user entered the object and adopts it in this run. */
       readonly isAdopted: boolean;
       /** The object's origin, if the match results from an adoption decision. */
-      readonly answered?: string;
+      readonly adoptionOrigin?: string;
     }
   | {
       readonly state: 'missing';
@@ -17,16 +17,16 @@ export type Match =
       readonly rejectionRemark?: string;
     }
   /** NetBox has a likely match. Nothing is written or derived until a user decides. */
-  | { readonly state: 'question'; readonly object: ActualObject; readonly why: string }
+  | { readonly state: 'question'; readonly object: ActualObject; readonly reason: string }
   /** The object cannot be written until a user resolves the problem. */
-  | { readonly state: 'blocked'; readonly why: Message }
+  | { readonly state: 'blocked'; readonly reason: Message }
   /** The object is intentionally not written, and is reported in a remark. */
-  | { readonly state: 'skipped'; readonly why: Message }
+  | { readonly state: 'skipped'; readonly reason: Message }
   /** The object depends on another one that is not written in this run. */
   | { readonly state: 'held' };
 
 export const missing: Match = { state: 'missing' };
-export const held: Match = { state: 'held' };
+export const deferred: Match = { state: 'held' };
 
 /** Returns the match for an object, or {@link missing} if there is none. */
 export function found(object: ActualObject | undefined, isAdopted = false): Match {
@@ -39,7 +39,7 @@ export function isWritable({ state }: Match): boolean {
 }
 
 /** Whether an object will be created and NetBox is expected to accept it. */
-export function isCertainlyNew(match: Match): boolean {
+export function willBeCreated(match: Match): boolean {
   return match.state === 'missing' && match.rejectionRemark === undefined;
 }
 
@@ -48,15 +48,15 @@ export function isCertainlyNew(match: Match): boolean {
  *
  * @param isAsked false if the object has no adoption question, in which case it must be adopted by name
  */
-export type Adopts = (key: string, isPrompted: boolean) => boolean;
+export type AdoptionPredicate = (key: string, isPrompted: boolean) => boolean;
 
 /** The value of a mapping that rejects every likely match. */
-export const newObject = 'new';
+export const createNewMapping = 'new';
 
 /** The user's decisions, and the scope of the run. */
 export interface MatchOptions {
-  readonly adopts: Adopts;
-  /** ID or name of the NetBox object, or {@link newObject}, by the name of a cluster, node or guest (`prod/pve1`). */
+  readonly adopts: AdoptionPredicate;
+  /** ID or name of the NetBox object, or {@link createNewMapping}, by the name of a cluster, node or guest (`prod/pve1`). */
   readonly mappings: ReadonlyMap<string, number | string>;
   /** Keys of the clusters whose guests and nodes are all known. */
   readonly readClusters: ReadonlySet<string>;

@@ -1,7 +1,7 @@
 import { AddressMatching } from './addressMatching.ts';
-import { withoutUndecidedSites } from './clusterSite.ts';
-import { type KindFacts, kindFacts, type NetBoxKind } from './kinds.ts';
-import { found, held, isWritable, type Match, type MatchOptions, missing } from './match.ts';
+import { deferUndecidedSites } from './clusterSite.ts';
+import { type KindDefinition, kindDefinitions, type NetBoxKind } from './kinds.ts';
+import { found, deferred, isWritable, type Match, type MatchOptions, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { isInUse } from './nestedObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -9,12 +9,12 @@ import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
 import { fieldOf, isRecord, type ActualObject, type ActualObjects, textOf } from './present.ts';
-import { memoryField } from './sharedObjects.ts';
+import { sourceInfoField } from './sharedObjects.ts';
 import { SubjectMatching } from './subjectMatching.ts';
 import { userDataOf } from './userData.ts';
 import { isRef, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
-export type { Adopts } from './match.ts';
+export type { AdoptionPredicate } from './match.ts';
 
 /** Matches desired objects with NetBox objects, parents first. */
 export class Matching implements MatchResults {
@@ -25,7 +25,7 @@ export class Matching implements MatchResults {
   readonly #actual: ActualObjects;
   readonly #matches: Map<string, Match>;
   /** Keys of the desired objects, by the kind and ID of their match. */
-  readonly #taken = new Map<string, string>();
+  readonly #claimedKeys = new Map<string, string>();
   readonly #awaitingAdoption = new Set<ActualObject>();
   readonly #records = new Map<NetBoxKind, ReadonlyMap<string, ActualObject>>();
   /** Objects by kind and field, then by the field's lower-case value. */
@@ -37,7 +37,7 @@ export class Matching implements MatchResults {
     this.#actual = assignedTypes;
     this.#dnsNames = new Set(desired.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
     this.subjects = new SubjectMatching(desired, assignedTypes, options);
-    this.#matches = withoutUndecidedSites(desired, this.subjects);
+    this.#matches = deferUndecidedSites(desired, this.subjects);
     this.#parts = new PartMatching(desired, assignedTypes, this);
     this.addresses = new AddressMatching(desired, assignedTypes, this);
   }
@@ -50,18 +50,18 @@ export class Matching implements MatchResults {
   find(object: DesiredObject, search = (desired: DesiredObject): Match => this.#search(desired)): Match {
     const known = this.#matches.get(object.key);
     if (known !== undefined) return known;
-    const isHeld = this.#actual.unread.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
-    const match = isHeld ? held : (this.#withoutMemory(object) ?? search(object));
+    const isDeferred = this.#actual.readErrors.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
+    const match = isDeferred ? deferred : (this.#blockedBySourceField(object) ?? search(object));
     this.#matches.set(object.key, match);
-    if (match.state === 'found') this.#taken.set(`${object.kind}:${match.object.id}`, object.key);
+    if (match.state === 'found') this.#claimedKeys.set(`${object.kind}:${match.object.id}`, object.key);
     if (match.state === 'question') this.#awaitingAdoption.add(match.object);
     return match;
   }
 
   /** Assigns a NetBox object to a desired object that had no match. */
-  take(key: string, object: ActualObject): void {
+  assign(key: string, object: ActualObject): void {
     this.#matches.set(key, found(object));
-    this.#taken.set(`${object.kind}:${object.id}`, key);
+    this.#claimedKeys.set(`${object.kind}:${object.id}`, key);
   }
 
   /** Returns the earlier result for a key. */
@@ -77,7 +77,7 @@ export class Matching implements MatchResults {
 
   /** Returns the key of the desired object that a NetBox object matches. */
   keyOf(kind: NetBoxKind, id: number): string | null {
-    return this.#taken.get(`${kind}:${id}`) ?? null;
+    return this.#claimedKeys.get(`${kind}:${id}`) ?? null;
   }
 
   /** Returns the NetBox object that matches a key. */
@@ -127,15 +127,15 @@ export class Matching implements MatchResults {
       case 'guestInterface':
         return this.#guestInterface(object);
       default: {
-        const { by }: KindFacts = kindFacts[object.kind];
-        return by === undefined ? this.#bySlug(object) : this.#record(object, by);
+        const { keyFields }: KindDefinition = kindDefinitions[object.kind];
+        return keyFields === undefined ? this.#bySlug(object) : this.#record(object, keyFields);
       }
     }
   }
 
   /** Blocks an object whose source info cannot be stored, because the next run would create it again. */
-  #withoutMemory(object: DesiredObject): Match | null {
-    const field = object.memory === null ? null : this.of(`customField:${memoryField}`);
+  #blockedBySourceField(object: DesiredObject): Match | null {
+    const field = object.sourceInfo === null ? null : this.of(`customField:${sourceInfoField}`);
     return field?.state === 'blocked' ? field : null;
   }
 
@@ -149,10 +149,10 @@ export class Matching implements MatchResults {
         (typeof name === 'string' ? this.#withText(desired.kind, field, name)[0] : undefined),
     );
     // Sites are read only when an object is created in one.
-    return match.state === 'missing' && desired.isExpected && this.#actual.wasRequested(desired.kind)
+    return match.state === 'missing' && desired.mustExist && this.#actual.wasRequested(desired.kind)
       ? {
           state: 'blocked',
-          why: netboxFindingMessages.configuredObjectMissing.message({ kind: desired.kind, slug }),
+          reason: netboxFindingMessages.configuredObjectMissing.message({ kind: desired.kind, slug }),
         }
       : match;
   }
@@ -175,13 +175,13 @@ export class Matching implements MatchResults {
   }
 
   /** Matches a plugin record by its key fields. */
-  #record(desired: DesiredObject, by: readonly string[]): Match {
-    const named = by.map((field) => desired.fields[field]?.value);
+  #record(desired: DesiredObject, keyFields: readonly string[]): Match {
+    const named = keyFields.map((field) => desired.fields[field]?.value);
     if (named.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
     const values = named.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;
-    return found(this.#recordsOf(desired.kind, by).get(JSON.stringify(values)));
+    return found(this.#recordsOf(desired.kind, keyFields).get(JSON.stringify(values)));
   }
 
   /**
@@ -189,19 +189,19 @@ export class Matching implements MatchResults {
    * NICs.
    */
   #guestInterface(desired: DesiredObject): Match {
-    const match = this.#record(desired, kindFacts.guestInterface.by);
+    const match = this.#record(desired, kindDefinitions.guestInterface.keyFields);
     const currentNicId = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
-    const card = desired.fields.vm_interface?.value;
-    return currentNicId === null || (isRef(card) && currentNicId === this.idOf(card.ref)) ? match : missing;
+    const nic = desired.fields.vm_interface?.value;
+    return currentNicId === null || (isRef(nic) && currentNicId === this.idOf(nic.ref)) ? match : missing;
   }
 
-  #recordsOf(kind: NetBoxKind, by: readonly string[]): ReadonlyMap<string, ActualObject> {
+  #recordsOf(kind: NetBoxKind, keyFields: readonly string[]): ReadonlyMap<string, ActualObject> {
     const known = this.#records.get(kind);
     if (known !== undefined) return known;
     const records = new Map(
       this.#actual
         .all(kind)
-        .map((object) => [JSON.stringify(by.map((field) => fieldOf(object, field))), object] as const),
+        .map((object) => [JSON.stringify(keyFields.map((field) => fieldOf(object, field))), object] as const),
     );
     this.#records.set(kind, records);
     return records;
@@ -217,22 +217,22 @@ export class Matching implements MatchResults {
     if (fieldOf(object, 'type') !== type?.value)
       return {
         state: 'blocked',
-        why: netboxFindingMessages.customFieldWrongType.message({
+        reason: netboxFindingMessages.customFieldWrongType.message({
           name: String(name?.value),
           type: textOf(object, 'type'),
         }),
       };
     const assignedTypes = fieldOf(object, 'object_types');
-    const lacking = (Array.isArray(types?.value) ? types.value : []).filter(
+    const missingTypes = (Array.isArray(types?.value) ? types.value : []).filter(
       (objectType) => Array.isArray(assignedTypes) && !assignedTypes.includes(objectType),
     );
-    return lacking.length === 0
+    return missingTypes.length === 0
       ? found(object)
       : {
           state: 'blocked',
-          why: netboxFindingMessages.customFieldNotAssigned.message({
+          reason: netboxFindingMessages.customFieldNotAssigned.message({
             name: String(name?.value),
-            types: lacking.map((objectType) => objectTypeNouns[objectType] ?? objectType).join(', '),
+            types: missingTypes.map((objectType) => objectTypeNouns[objectType] ?? objectType).join(', '),
           }),
         };
   }
@@ -243,10 +243,10 @@ export class Matching implements MatchResults {
     if (owner.state !== 'found') return missing;
     const { mac_addresses: listed, primary_mac_address: primary } = owner.object.row;
     const addresses = (Array.isArray(listed) ? listed : []).filter(isRecord);
-    const isOurs = ownsField(this.ownership(owner.object), owner.object, 'primary_mac_address');
+    const isOwned = ownsField(this.ownership(owner.object), owner.object, 'primary_mac_address');
     const row =
       addresses.find(({ mac_address }) => mac_address === desired.fields.mac_address?.value) ??
-      (isRecord(primary) && isOurs ? primary : undefined);
+      (isRecord(primary) && isOwned ? primary : undefined);
     if (row === undefined || typeof row.id !== 'number') return missing;
     const assigned = {
       assigned_object_type: 'virtualization.vminterface',

@@ -1,18 +1,18 @@
 import type { Matching } from './matching.ts';
-import type { Change, Release } from './plan.ts';
+import type { Change, PrimaryIpRelease } from './plan.ts';
 import { fieldOf, type ActualObjects } from './present.ts';
 import type { DesiredObjects } from './wanted.ts';
 
 /** Whether an address now belongs to an owner other than the one with this key. */
-export function movesAway(
+export function isReassigned(
   addressId: number,
   ownerKey: string,
   desired: DesiredObjects,
   matching: Matching,
 ): boolean {
   const address = desired.get(matching.keyOf('ipAddress', addressId) ?? '');
-  const card = desired.get(address?.parent ?? '');
-  return card !== undefined && card.parent !== ownerKey;
+  const nic = desired.get(address?.parent ?? '');
+  return nic !== undefined && nic.parent !== ownerKey;
 }
 
 /** Returns the primary addresses that must be cleared because the plan assigns them to another owner. */
@@ -21,7 +21,7 @@ export function findReleases(
   actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
-): Release[] {
+): PrimaryIpRelease[] {
   const moved = new Set(
     changes
       .filter(
@@ -33,11 +33,11 @@ export function findReleases(
   if (moved.size === 0) return [];
   return (['device', 'vm'] as const).flatMap((kind) =>
     actual.all(kind).flatMap((owner) =>
-      (['primary_ip4', 'primary_ip6'] as const).flatMap((field): Release[] => {
+      (['primary_ip4', 'primary_ip6'] as const).flatMap((field): PrimaryIpRelease[] => {
         const addressId = fieldOf(owner, field);
         return typeof addressId === 'number' &&
           moved.has(addressId) &&
-          movesAway(addressId, matching.keyOf(kind, owner.id) ?? '', desired, matching)
+          isReassigned(addressId, matching.keyOf(kind, owner.id) ?? '', desired, matching)
           ? [{ kind, id: owner.id, field, addressId }]
           : [];
       }),

@@ -3,12 +3,12 @@ import {
   customValuesOf,
   fieldOf,
   isRecord,
-  memoryOf,
+  sourceInfoOf,
   type ActualObject,
   type ActualObjects,
   textOf,
 } from './present.ts';
-import { customFieldNames, discoveryTags, orphanTag, noColor } from './sharedObjects.ts';
+import { customFieldNames, discoveryTags, orphanTag, defaultTagColor } from './sharedObjects.ts';
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
@@ -28,7 +28,7 @@ const kindsOfTypes = new Map<string, NetBoxKind>(
 );
 
 /** Collects nested tags, types and roles from the rows that were read, which avoids requesting their lists. */
-export function takeNestedObjects(actual: ActualObjects): void {
+export function collectNestedObjects(actual: ActualObjects): void {
   const rows = nestingKinds.flatMap((kind) => actual.all(kind).map(({ row }) => row));
   for (const [kind, field] of Object.entries(nestingFields))
     actual.addNested(
@@ -86,8 +86,8 @@ function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolea
   );
   return [...new Set(desired.ofKind('vm').flatMap(({ tags }) => tags))].some((key) => {
     const { slug, color } = desired.get(key)?.fields ?? {};
-    const shown = colors.get(slug?.value);
-    return shown === undefined || (shown === noColor && (color?.value ?? noColor) !== noColor);
+    const actualColor = colors.get(slug?.value);
+    return actualColor === undefined || (actualColor === defaultTagColor && (color?.value ?? defaultTagColor) !== defaultTagColor);
   });
 }
 
@@ -104,23 +104,23 @@ export function isInUse({ label, fields }: DesiredObject, actual: ActualObjects)
     );
   });
   const hasType = fields.type?.value === 'json' ? isRecord : Number.isInteger;
-  return values.every(({ length }) => length > 0) && values.some((own) => own.some(hasType));
+  return values.every(({ length }) => length > 0) && values.some((typeValues) => typeValues.some(hasType));
 }
 
 function mayHaveOrphans(desired: DesiredObjects, actual: ActualObjects): boolean {
-  const noted = actual.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
-  const keys = new Map<unknown, string | undefined>(noted);
+  const clusterKeys = actual.all('cluster').map((cluster) => [cluster.id, sourceInfoOf(cluster)?.id] as const);
+  const keys = new Map<unknown, string | undefined>(clusterKeys);
   // A cluster that is not tracked yet could match any NetBox cluster.
-  const areAllNoted = desired
+  const areAllTracked = desired
     .ofKind('cluster')
-    .every(({ memory }) => noted.some(([, key]) => key === memory?.id));
-  const isOfAnother = (vm: ActualObject): boolean => {
+    .every(({ sourceInfo }) => clusterKeys.some(([, key]) => key === sourceInfo?.id));
+  const isInOtherCluster = (vm: ActualObject): boolean => {
     const key = keys.get(fieldOf(vm, 'cluster'));
     return (
-      key !== undefined && !desired.has(`cluster:${key}`) && memoryOf(vm)?.id.startsWith(`${key}/`) === true
+      key !== undefined && !desired.has(`cluster:${key}`) && sourceInfoOf(vm)?.id.startsWith(`${key}/`) === true
     );
   };
   return actual
     .all('vm')
-    .some((vm) => !desired.has(`vm:${memoryOf(vm)?.id}`) && !(areAllNoted && isOfAnother(vm)));
+    .some((vm) => !desired.has(`vm:${sourceInfoOf(vm)?.id}`) && !(areAllTracked && isInOtherCluster(vm)));
 }

@@ -27,10 +27,10 @@ export function splitNotes(notes: string | null): SplitNotes {
 
 /** Returns the first line of a guest's notes, and the full text if there is more. Both exclude metadata blocks. */
 export function notesOf(notes: string | null): { readonly title: string; readonly rest: string | null } {
-  const whole = splitNotes(notes).text;
-  const [firstLine = ''] = whole.split('\n', 1);
+  const text = splitNotes(notes).text;
+  const [firstLine = ''] = text.split('\n', 1);
   const title = plainText(firstLine.trim(), maxDescription).trim();
-  return { title, rest: title === whole ? null : whole };
+  return { title, rest: title === text ? null : text };
 }
 
 /** Description of a guest without notes. */
@@ -39,6 +39,6 @@ export function descriptionWithoutNotes(node: string | null): string {
 }
 
 /** Whether a description is the placeholder for a guest without notes, for any node. */
-export function saysNoNotes(description: string): boolean {
+export function isPlaceholderDescription(description: string): boolean {
   return /^Synced from Proxmox node \S+$/.test(description);
 }

@@ -1,7 +1,7 @@
-import { hasOwnershipRecord, objectTypes, rankOf } from './kinds.ts';
-import { isCertainlyNew, isWritable, nameOfKey } from './match.ts';
+import { hasOwnershipRecord, objectTypes, writeRankOf } from './kinds.ts';
+import { willBeCreated, isWritable, nameOfKey } from './match.ts';
 import type { Matching } from './matching.ts';
-import { movesAway } from './movedAddresses.ts';
+import { isReassigned } from './movedAddresses.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
@@ -10,18 +10,18 @@ import {
   customValuesOf,
   fieldOf,
   isRecord,
-  memoryOf,
+  sourceInfoOf,
   type ActualObject,
   type ActualObjects,
   tagsOf,
   textOf,
 } from './present.ts';
-import { customFieldNames, orphanTag, syncTag, memoryField, ownershipField } from './sharedObjects.ts';
+import { customFieldNames, orphanTag, syncTag, sourceInfoField, ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
 import {
   isRef,
-  type Memory,
+  type SourceInfo,
   type Remark,
   type DesiredField,
   type DesiredObject,
@@ -84,26 +84,26 @@ export class ObjectDiff {
     const differing = this.#writableFields(object).filter(([name, field]) =>
       this.#differs(field, fieldOf(actual, name)),
     );
-    const due = differing.filter(
+    const writable = differing.filter(
       ([name, field]) =>
         mayWrite(ownership, actual, name, field) ||
-        this.#losesAddress(object, field, fieldOf(actual, name)),
+        this.#isAddressReleased(object, field, fieldOf(actual, name)),
     );
     this.#reportPreservedValues(
       object,
       actual,
-      differing.filter((entry) => !due.includes(entry)),
+      differing.filter((entry) => !writable.includes(entry)),
     );
     const tags = this.#tagUpdate(object, actual, ownership);
-    const stored: Values = { ...customValuesOf(actual), [memoryField]: memoryOf(actual) };
+    const stored: Values = { ...customValuesOf(actual), [sourceInfoField]: sourceInfoOf(actual) };
     const custom = Object.entries(
-      this.#customValues(object, memoryOf(actual), ownership.origin === 'adopted'),
+      this.#customValues(object, sourceInfoOf(actual), ownership.origin === 'adopted'),
     ).filter(([name, value]) => !isSame(value, stored[name] ?? null));
     const changes = [
-      ...due.map(([name, { value }]) => this.#change(object, name, fieldOf(actual, name), value)),
+      ...writable.map(([name, { value }]) => this.#change(object, name, fieldOf(actual, name), value)),
       ...tags.changes,
     ];
-    const record = this.#record(object, ownership, due, tags.owned);
+    const record = this.#record(object, ownership, writable, tags.ownedTagKeys);
     // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
     // writes nothing.
     const isDecision =
@@ -113,8 +113,8 @@ export class ObjectDiff {
     if ((isDecision || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
       custom.push(...Object.entries(this.#recordValue(object, record)));
     if (custom.length === 0) return changes;
-    const shown = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
-    return [...changes, this.#change(object, 'custom_fields', shown, Object.fromEntries(custom))];
+    const previousValues = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
+    return [...changes, this.#change(object, 'custom_fields', previousValues, Object.fromEntries(custom))];
   }
 
   /** Returns the desired fields, except references to objects that neither exist nor will be created. */
@@ -125,7 +125,7 @@ export class ObjectDiff {
         isWritable(this.#matching.of(ref)),
       );
       const certain = usable.find(
-        ({ ref }) => this.#matching.idOf(ref) !== null || isCertainlyNew(this.#matching.of(ref)),
+        ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.of(ref)),
       );
       const value = certain ?? usable[0];
       return value === undefined ? [] : [[name, { ...field, value }]];
@@ -139,25 +139,25 @@ export class ObjectDiff {
   }
 
   /** Whether a primary address field becomes empty because this plan removes or moves that address. */
-  #losesAddress({ key }: DesiredObject, { value, upkeep }: DesiredField, before: unknown): boolean {
-    if (upkeep !== 'ifEmpty' || !isRef(value) || this.#desired.get(value.ref)?.kind !== 'ipAddress')
+  #isAddressReleased({ key }: DesiredObject, { value, updatePolicy }: DesiredField, before: unknown): boolean {
+    if (updatePolicy !== 'ifEmpty' || !isRef(value) || this.#desired.get(value.ref)?.kind !== 'ipAddress')
       return false;
     const address = this.#actual.get('ipAddress', Number(before));
     if (address === undefined) return false;
-    const card =
+    const nic =
       fieldOf(address, 'assigned_object_type') === objectTypes.vmInterface
         ? fieldOf(address, 'assigned_object_id')
         : null;
     return (
       this.#removed.has(`ipAddress#${address.id}`) ||
-      (this.#removed.has(`vmInterface#${card}`) && this.#matching.keyOf('ipAddress', address.id) === null) ||
-      movesAway(address.id, key, this.#desired, this.#matching)
+      (this.#removed.has(`vmInterface#${nic}`) && this.#matching.keyOf('ipAddress', address.id) === null) ||
+      isReassigned(address.id, key, this.#desired, this.#matching)
     );
   }
 
   #reportPreservedValues({ key, cluster, label }: DesiredObject, actual: ActualObject, preserved: Fields): void {
     const differences = preserved
-      .filter(([, { isFact, upkeep }]) => isFact && upkeep === 'always')
+      .filter(([, { isAuthoritative, updatePolicy }]) => isAuthoritative && updatePolicy === 'always')
       .map(([name, { value }]) => {
         const related = actual.row[name];
         const before =
@@ -199,8 +199,8 @@ export class ObjectDiff {
       .map(nameOfKey)
       .sort();
     const uuid = object.identity === null ? before.uuid : object.identity.uuid;
-    const isPartByHand = before.origin !== 'created' && object.memory === null;
-    const part = isPartByHand ? object.fields.name?.value : undefined;
+    const isManualPart = before.origin !== 'created' && object.sourceInfo === null;
+    const part = isManualPart ? object.fields.name?.value : undefined;
     const attempted = this.#attempted(object);
     return {
       origin: before.origin,
@@ -229,12 +229,12 @@ export class ObjectDiff {
 
   /** Adds missing tags and removes those that the sync added and Proxmox no longer has. Parts that users entered get none. */
   #tagUpdate(object: DesiredObject, actual: ActualObject, ownership: Ownership) {
-    const ours = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
-    const isUsersPart = ownership.origin !== 'created' && object.memory === null;
-    if (isUsersPart || object.tagUpkeep !== 'always' || object.tags.length === 0)
-      return { changes: [], owned: ours };
+    const ownedTags = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
+    const isManualPart = ownership.origin !== 'created' && object.sourceInfo === null;
+    if (isManualPart || object.tagUpdatePolicy !== 'always' || object.tags.length === 0)
+      return { changes: [], owned: ownedTags };
     const before = tagsOf(actual);
-    const dropped = [orphanTag, ...ours].filter((key) => !object.tags.includes(key));
+    const dropped = [orphanTag, ...ownedTags].filter((key) => !object.tags.includes(key));
     const preserved = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
     const added = this.#allowedTags(object).filter((key) => !before.includes(this.#matching.idOf(key) ?? -1));
     const isChanged = added.length > 0 || preserved.length < before.length;
@@ -242,7 +242,7 @@ export class ObjectDiff {
       changes: isChanged
         ? [this.#change(object, 'tags', before, [...preserved, ...added.map((ref) => ({ ref }))])]
         : [],
-      owned: object.tags.filter((key) => added.includes(key) || ours.includes(key)),
+      ownedTagKeys: object.tags.filter((key) => added.includes(key) || ownedTags.includes(key)),
     };
   }
 
@@ -274,15 +274,15 @@ export class ObjectDiff {
   }
 
   /** Returns the desired custom field values and the source info, except for fields that NetBox does not accept. */
-  #customValues({ memory, customFields }: DesiredObject, last: Memory | null, isAdopted: boolean): Values {
-    const label = memory?.label ?? last?.label;
-    const note = memory && {
-      ...memory,
-      name: memory.name === '' ? (last?.name ?? '') : memory.name,
+  #customValues({ sourceInfo, customFields }: DesiredObject, last: SourceInfo | null, isAdopted: boolean): Values {
+    const label = sourceInfo?.label ?? last?.label;
+    const sourceValue = sourceInfo && {
+      ...sourceInfo,
+      name: sourceInfo.name === '' ? (last?.name ?? '') : sourceInfo.name,
       ...(label === undefined ? {} : { label }),
       ...(isAdopted ? { adopted: true } : {}),
     };
-    const values = { ...customFields, ...(note === null ? {} : { [memoryField]: note }) };
+    const values = { ...customFields, ...(sourceValue === null ? {} : { [sourceInfoField]: sourceValue }) };
     return Object.fromEntries(Object.entries(values).filter(([name]) => this.#isAvailable(name)));
   }
 
@@ -310,7 +310,7 @@ export class ObjectDiff {
       before: before === undefined ? null : valueText(before, field, this.#actual),
       after,
       afterText: target?.kind === 'macAddress' ? macText(target) : valueText(after, field, this.#actual),
-      isLate: target !== undefined && rankOf(target.kind) > rankOf(object.kind),
+      isDeferred: target !== undefined && writeRankOf(target.kind) > writeRankOf(object.kind),
     };
   }
 }

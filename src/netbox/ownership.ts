@@ -60,8 +60,8 @@ export function mayWrite(
 ): boolean {
   const { origin } = ownership;
   const isEmpty = isBlank(fieldOf(object, name), field.blank);
-  const mayFill = isEmpty && (origin === 'created' || field.isFact);
-  switch (field.upkeep) {
+  const mayFill = isEmpty && (origin === 'created' || field.isAuthoritative);
+  switch (field.updatePolicy) {
     case 'once':
       return false;
     case 'ifEmpty':
@@ -74,12 +74,12 @@ export function mayWrite(
         mayFill ||
         ownsField(ownership, object, name) ||
         origin === 'created' ||
-        (origin === 'adopted' && field.isFact)
+        (origin === 'adopted' && field.isAuthoritative)
       );
   }
 }
 
 /** Whether a write must be recorded. Authoritative fields that are always overwritten need no record. */
-export function needsFingerprint(origin: Origin, name: string, { upkeep, isFact }: DesiredField): boolean {
-  return origin === 'linked' || !isFact || upkeep !== 'always' || name in naturalKeys;
+export function needsFingerprint(origin: Origin, name: string, { updatePolicy, isAuthoritative }: DesiredField): boolean {
+  return origin === 'linked' || !isAuthoritative || updatePolicy !== 'always' || name in naturalKeys;
 }

@@ -44,7 +44,7 @@ export class PartMatching {
     if (kind === 'deviceInterface') return missing;
     const siblings = this.#desiredParts.get(`${kind}:${parent}`);
     const names: unknown[] = siblings.map(nameOf);
-    const byHand = all.filter((part) => {
+    const manualParts = all.filter((part) => {
       const ownership = this.#matching.ownership(part);
       return (
         ownership.origin !== 'created' &&
@@ -52,36 +52,36 @@ export class PartMatching {
         !names.includes(ownership.part)
       );
     });
-    const isOnly = byHand.length === 1 && siblings.length === 1;
+    const isOnly = manualParts.length === 1 && siblings.length === 1;
     const part =
-      kind === 'disk' ? this.#disk(desired, byHand, isOnly) : this.#interface(desired, byHand, isOnly);
+      kind === 'disk' ? this.#disk(desired, manualParts, isOnly) : this.#interface(desired, manualParts, isOnly);
     if (part !== undefined) return this.#matching.linked(desired, part);
-    return kind === 'disk' ? this.#newDisk(desired, byHand, siblings, ownerId) : missing;
+    return kind === 'disk' ? this.#newDisk(desired, manualParts, siblings, ownerId) : missing;
   }
 
   #disk({ fields }: DesiredObject, disks: readonly ActualObject[], isOnly: boolean) {
     return disks.find((disk) => isOnly || hasSize(disk, fields.size?.value));
   }
 
-  #interface({ key, identity }: DesiredObject, cards: readonly ActualObject[], isOnly: boolean) {
-    const hasAddress = (card: ActualObject): boolean =>
+  #interface({ key, identity }: DesiredObject, nics: readonly ActualObject[], isOnly: boolean) {
+    const hasAddress = (nic: ActualObject): boolean =>
       this.#addresses
-        .get(card.id)
+        .get(nic.id)
         .some((address) => this.#desired.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
     return (
-      cards.find((card) => macsOf(card).some((mac) => identity?.macs.includes(mac))) ??
-      cards.find((card) => (isOnly && macsOf(card).length === 0) || hasAddress(card))
+      nics.find((nic) => macsOf(nic).some((mac) => identity?.macs.includes(mac))) ??
+      nics.find((nic) => (isOnly && macsOf(nic).length === 0) || hasAddress(nic))
     );
   }
 
   /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
   #newDisk(
     desired: DesiredObject,
-    byHand: readonly ActualObject[],
+    manualParts: readonly ActualObject[],
     siblings: readonly DesiredObject[],
     ownerId: number,
   ): Match {
-    const unmatched = byHand.filter(
+    const unmatched = manualParts.filter(
       (disk) => !siblings.some(({ fields }) => hasSize(disk, fields.size?.value)),
     );
     const isMaintained = this.#parts
@@ -91,7 +91,7 @@ export class PartMatching {
       return missing;
     return {
       state: 'skipped',
-      why: netboxFindingMessages.diskMayExist.message({
+      reason: netboxFindingMessages.diskMayExist.message({
         disks: unmatched.map((disk) => textOf(disk, 'name')).join(', '),
         disk: nameOf(desired),
         name: nameOfKey(desired.key),

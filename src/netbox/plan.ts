@@ -14,7 +14,7 @@ export interface FieldChange {
   /** The value to write, as display text. */
   readonly afterText: string;
   /** True if the value refers to an object that is written later, so the field is set afterward. */
-  readonly isLate: boolean;
+  readonly isDeferred: boolean;
 }
 
 /** The creation, update or removal of one object. */
@@ -80,13 +80,13 @@ export interface DeletionPreview {
   readonly deletes: readonly string[];
   /** Addresses with user data, which are unassigned first and kept. */
   readonly keeps: readonly { readonly id: number; readonly address: string }[];
-  readonly releases: readonly Release[];
+  readonly releases: readonly PrimaryIpRelease[];
   /** The reason why the VM cannot be deleted safely, or `null` if it can. */
   readonly rejection: Message | null;
 }
 
 /** A primary address field to clear. NetBox does not reassign an address while it is a primary address. */
-export interface Release {
+export interface PrimaryIpRelease {
   readonly kind: 'device' | 'vm';
   readonly id: number;
   readonly field: 'primary_ip4' | 'primary_ip6';
@@ -98,7 +98,7 @@ export interface Release {
 export interface NetBoxPlan {
   readonly changes: readonly Change[];
   /** Applied before all changes. */
-  readonly releases: readonly Release[];
+  readonly releases: readonly PrimaryIpRelease[];
   readonly questions: readonly AdoptionQuestion[];
   readonly orphans: readonly OrphanedVm[];
   /** Objects that cannot be compared or written, and why. */

@@ -100,19 +100,19 @@ export const featureFields: readonly string[] = [
 ];
 
 /** Returns the value that applies to an endpoint: its own where it has one, else that of the plugin's settings. */
-export function effectiveSetting(endpoint: Row, general: Row, name: string): unknown {
-  const own = endpoint[name];
-  const value = own === undefined || own === null || own === '' ? general[name] : own;
+export function effectiveSetting(endpoint: Row, globalSettings: Row, name: string): unknown {
+  const endpointValue = endpoint[name];
+  const value = endpointValue === undefined || endpointValue === null || endpointValue === '' ? globalSettings[name] : endpointValue;
   return isRecord(value) ? value.value : value;
 }
 
 /** Returns the features of an endpoint. Its own list of tenant rules replaces the general one, even when it is empty. */
-export function featuresOf(endpoint: Row, general: Row): PluginFeatures {
-  const setting = (name: string): unknown => effectiveSetting(endpoint, general, name);
-  const differs = (name: string, usual: unknown): boolean => {
-    const value = setting(name) ?? usual;
+export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
+  const setting = (name: string): unknown => effectiveSetting(endpoint, globalSettings, name);
+  const differs = (name: string, defaultValue: unknown): boolean => {
+    const value = setting(name) ?? defaultValue;
     // NetBox sends decimals as text.
-    return (typeof usual === 'number' ? Number(value) : value) !== usual;
+    return (typeof defaultValue === 'number' ? Number(value) : value) !== defaultValue;
   };
   const rules = setting('enable_tenant_name_regex') === true ? setting('tenant_name_regex_rules') : null;
   const tuned = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
@@ -128,8 +128,8 @@ export function featuresOf(endpoint: Row, general: Row): PluginFeatures {
     discoversHardware: setting('hardware_discovery_enabled') === true,
     discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,
     unsupported: [
-      ...Object.entries(fixedSettings).flatMap(([name, [usual, behavior]]) =>
-        differs(name, usual) ? pluginSettingMessages.unsupported.message({ name, behavior }) : [],
+      ...Object.entries(fixedSettings).flatMap(([name, [defaultValue, behavior]]) =>
+        differs(name, defaultValue) ? pluginSettingMessages.unsupported.message({ name, behavior }) : [],
       ),
       ...modes
         .filter((name) => setting(name) === 'bootstrap_only')

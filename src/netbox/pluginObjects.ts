@@ -1,13 +1,13 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
-import type { ClusterInPlan } from './clusterObjects.ts';
+import type { DesiredCluster } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
 import { optionalGuestFields, type NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { syncTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
-import { atFirst, type FieldValue, fact, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
+import { onCreate, type FieldValue, authoritative, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /**
  * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the
@@ -15,7 +15,7 @@ import { atFirst, type FieldValue, fact, type Ref, type DesiredField, type Desir
  */
 export class PluginRecords {
   readonly #objects: DesiredObjects;
-  readonly #place: ClusterInPlan;
+  readonly #scope: DesiredCluster;
   readonly #cluster: Cluster;
   /** ID of the cluster's Proxmox endpoint in the plugin. */
   readonly #endpoint: number;
@@ -26,11 +26,11 @@ export class PluginRecords {
   readonly #storages = new Map<string, Ref>();
   readonly #guests = new Map<number, { readonly ref: Ref; readonly guest: Guest }>();
 
-  constructor(place: ClusterInPlan, endpoint: number, objects: DesiredObjects, overwrite: OverwriteFlags) {
+  constructor(scope: DesiredCluster, endpoint: number, objects: DesiredObjects, overwrite: OverwriteFlags) {
     this.#overwrite = overwrite;
     this.#objects = objects;
-    this.#place = place;
-    this.#cluster = place.cluster;
+    this.#scope = scope;
+    this.#cluster = scope.cluster;
     this.#endpoint = endpoint;
   }
 
@@ -39,37 +39,37 @@ export class PluginRecords {
     const { key, name, mode, quorum } = this.#cluster;
     const nodes = source.records.nodes.filter((node) => node.cluster === key);
     const extras = source.extras.get(key);
-    const whole = (
+    const completeKinds = (
       [
         ['backup', extras?.hasAllBackups === true],
         ['replication', extras?.replications != null],
         ['backupJob', extras?.backupJobs != null],
       ] as const
-    ).flatMap(([kind, isWhole]) => (isWhole ? [kind] : []));
+    ).flatMap(([kind, isComplete]) => (isComplete ? [kind] : []));
     const cluster = this.#add(
       'pluginCluster',
       '',
       name,
-      this.#place.ref,
+      this.#scope.ref,
       {
         endpoint: this.#endpoint,
         name,
-        netbox_cluster: this.#place.ref,
+        netbox_cluster: this.#scope.ref,
         mode: mode === 'standalone' ? 'standalone' : 'cluster',
         nodes_count: nodes.length,
         // The plugin has no unknown state, and an unknown quorum must not appear healthy.
         quorate: quorum.state === 'quorate' || quorum.state === 'standalone',
       },
-      whole,
+      completeKinds,
     );
-    this.#add('clusterState', '', name, this.#place.ref, {
-      cluster: this.#place.ref,
+    this.#add('clusterState', '', name, this.#scope.ref, {
+      cluster: this.#scope.ref,
       proxmox_cluster: cluster,
       proxmox_cluster_name: name,
     });
     for (const node of nodes) {
       if (Array.isArray(source.nodes.get(node.id))) this.#readNodes.add(node.name);
-      const device = this.#place.devices.get(node.name);
+      const device = this.#scope.devices.get(node.name);
       // The plugin requires an address for each node.
       if (device === undefined || node.ip === null) continue;
       const ref = this.#add('pluginNode', node.name, node.name, device, {
@@ -93,8 +93,8 @@ export class PluginRecords {
     for (const { name: storage, ...config } of extras?.storages ?? [])
       this.#storages.set(
         storage,
-        this.#add('pluginStorage', storage, storage, this.#place.ref, {
-          cluster: this.#place.ref,
+        this.#add('pluginStorage', storage, storage, this.#scope.ref, {
+          cluster: this.#scope.ref,
           name: storage,
           ...config,
         }),
@@ -124,11 +124,11 @@ export class PluginRecords {
         proxmox_unprivileged_container: kind === 'lxc' ? parts?.isUnprivileged : undefined,
         proxmox_status: status ?? '',
         proxmox_search_domain: parts === null ? undefined : (parts.searchDomain ?? ''),
-        proxmox_link: this.#linkTo(guest),
+        proxmox_link: this.#webUiLink(guest),
       },
       [
         ...(parts?.snapshots == null ? [] : ['snapshot' as const]),
-        ...(parts?.inside == null ? [] : ['guestInterface' as const]),
+        ...(parts?.agentInterfaces == null ? [] : ['guestInterface' as const]),
       ],
     );
     if (parts === null) return;
@@ -136,7 +136,7 @@ export class PluginRecords {
     records.addCloudInit(this.#overwrite);
     if (this.#storages.size > 0) records.addStorages(this.#storages);
     if (this.#readNodes.has(node)) records.addBridges(this.#overwrite);
-    records.addInside();
+    records.addAgentInterfaces();
     // The plugin finds the snapshots of a cluster by their storage.
     const storage = this.#storages.get(parts.disks?.[0]?.storage ?? '');
     for (const snapshot of parts.snapshots ?? [])
@@ -147,7 +147,7 @@ export class PluginRecords {
         vmid,
         node: node ?? '',
         description: snapshot.description ?? '',
-        snaptime: timeText(snapshot.atS),
+        snaptime: toIsoTime(snapshot.timeSeconds),
         parent: snapshot.parent ?? '',
         subtype: kind,
         status: 'active',
@@ -156,7 +156,7 @@ export class PluginRecords {
 
   /** Adds backups, finished tasks and jobs. Call this after adding all guests. */
   addJobs({ storages, backups, tasks, replications, backupJobs }: ClusterExtras): void {
-    for (const { volume, storage, vmid, atS, sizeBytes, format, subtype, notes, verification } of backups) {
+    for (const { volume, storage, vmid, timeSeconds, sizeBytes, format, subtype, notes, verification } of backups) {
       const owner = this.#guests.get(vmid);
       if (owner === undefined) continue;
       this.#add('backup', volume, `${labelOf(owner.guest)} ${volume}`, owner.ref, {
@@ -165,7 +165,7 @@ export class PluginRecords {
         storage,
         volume_id: volume,
         vmid,
-        creation_time: timeText(atS),
+        creation_time: toIsoTime(timeSeconds),
         size: sizeBytes,
         format: backupFormats.get(format ?? '') ?? 'undefined',
         subtype: subtype ?? owner.guest.kind,
@@ -173,7 +173,7 @@ export class PluginRecords {
         verification_state: verification,
       });
     }
-    for (const { upid, node, type, vmid, user, startS, endS, result } of tasks ?? []) {
+    for (const { upid, node, type, vmid, user, startSeconds, endSeconds, result } of tasks ?? []) {
       const owner = this.#guests.get(vmid);
       if (owner === undefined) continue;
       this.#add('task', upid, `${labelOf(owner.guest)} ${type}`, owner.ref, {
@@ -184,15 +184,15 @@ export class PluginRecords {
         task_id: String(vmid),
         task_type: type,
         username: user,
-        start_time: timeText(startS),
-        end_time: timeText(endS),
+        start_time: toIsoTime(startSeconds),
+        end_time: toIsoTime(endSeconds),
         description: `${owner.guest.kind === 'lxc' ? 'CT' : 'VM'} ${vmid} - ${type}`,
         status: result,
         task_state: 'stopped',
         exitstatus: result,
       });
     }
-    for (const { id, vmid, number, target, source, schedule, comment, isOff } of replications ?? []) {
+    for (const { id, vmid, number, target, source, schedule, comment, isDisabled } of replications ?? []) {
       const owner = this.#guests.get(vmid);
       if (owner === undefined) continue;
       this.#add(
@@ -211,16 +211,16 @@ export class PluginRecords {
           source,
           schedule: schedule ?? '*/15',
           comment: comment ?? '',
-          disable: isOff,
+          disable: isDisabled,
           status: 'active',
         },
       );
     }
-    for (const { id, isOn, schedule, storage, node, selection, comment } of backupJobs ?? [])
-      this.#add('backupJob', id, id, this.#place.ref, {
+    for (const { id, isEnabled, schedule, storage, node, selection, comment } of backupJobs ?? [])
+      this.#add('backupJob', id, id, this.#scope.ref, {
         endpoint: this.#endpoint,
         job_id: id,
-        enabled: isOn,
+        enabled: isEnabled,
         schedule: schedule ?? '',
         node: this.#nodes.get(node ?? '') ?? null,
         // The storage cannot be resolved if the storage list was not read.
@@ -233,7 +233,7 @@ export class PluginRecords {
   }
 
   /** Returns the guest's URL in the Proxmox web interface. NetBox rejects links to host names without a domain. */
-  #linkTo({ kind, vmid }: Guest): string | undefined {
+  #webUiLink({ kind, vmid }: Guest): string | undefined {
     const endpoint = this.#cluster.endpoints.find(({ url }) =>
       /\/\/(?:[\d.]+|\[[\da-f:]+\]|(?:[a-z\d-]+\.)+[a-z]{2,})(?::\d+)?$/i.test(url),
     );
@@ -247,7 +247,7 @@ export class PluginRecords {
     label: string,
     parent: Ref,
     values: Readonly<Record<string, FieldValue | undefined>>,
-    whole: readonly NetBoxKind[] = [],
+    completeKinds: readonly NetBoxKind[] = [],
   ): Ref {
     const { key } = this.#cluster;
     return this.#objects.add({
@@ -256,9 +256,9 @@ export class PluginRecords {
       cluster: key,
       parent: parent.ref,
       label,
-      whole,
+      completeKinds,
       ...(kind === 'pluginStorage'
-        ? { tags: [syncTag], tagUpkeep: this.#overwrite.storage_tags ? 'always' : 'once' }
+        ? { tags: [syncTag], tagUpdatePolicy: this.#overwrite.storage_tags ? 'always' : 'once' }
         : {}),
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, DesiredField][] =>
@@ -280,10 +280,10 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
 
 function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
   // Each configuration may reach the cluster at another address.
-  if (name === 'proxmox_link') return atFirst(value);
-  if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);
+  if (name === 'proxmox_link') return onCreate(value);
+  if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return onCreate(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.
-  return fact(typeof value === 'string' ? value.trim() : value);
+  return authoritative(typeof value === 'string' ? value.trim() : value);
 }
 
 function labelOf({ vmid, name }: Guest): string {
@@ -291,6 +291,6 @@ function labelOf({ vmid, name }: Guest): string {
 }
 
 /** Formats epoch seconds as NetBox formats times. */
-function timeText(seconds: Seconds): string | undefined {
+function toIsoTime(seconds: Seconds): string | undefined {
   return seconds === null ? undefined : `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`;
 }

@@ -1,6 +1,6 @@
 import type { NetBoxKind } from './kinds.ts';
-import { syncTagSlug, memoryField } from './sharedObjects.ts';
-import type { Memory } from './wanted.ts';
+import { syncTagSlug, sourceInfoField } from './sharedObjects.ts';
+import type { SourceInfo } from './wanted.ts';
 
 /** An object as NetBox's REST API returns it. */
 export interface ActualObject {
@@ -18,22 +18,22 @@ export class ActualObjects {
   readonly #requested = new Set<string>();
   readonly #dependents = new Map<string, string[]>();
   /** Display names of the dependent kinds that could not be listed. */
-  readonly unreadDependents = new Set<string>();
+  readonly unreadableDependents = new Set<string>();
   /** Errors of the kinds that could not be read. These kinds are not written, because their objects may already exist. */
-  readonly unread = new Map<NetBoxKind, string>();
+  readonly readErrors = new Map<NetBoxKind, string>();
 
   /** Adds the rows of a list, replacing earlier rows with the same ID. Rows without an ID are skipped. */
   add(kind: NetBoxKind, rows: readonly unknown[]): void {
     this.#requestedKinds.add(kind);
-    this.#take(kind, rows, true);
+    this.#store(kind, rows, true);
   }
 
   /** Adds objects that were nested in other rows. They do not replace rows from a list. */
   addNested(kind: NetBoxKind, rows: readonly unknown[]): void {
-    this.#take(kind, rows, false);
+    this.#store(kind, rows, false);
   }
 
-  #take(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
+  #store(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
     const objects = this.#kinds.get(kind) ?? new Map<number, ActualObject>();
     this.#kinds.set(kind, objects);
     this.#sorted.delete(kind);
@@ -44,7 +44,7 @@ export class ActualObjects {
 
   /** Whether the list of a kind was requested, even if the request failed. */
   wasRequested(kind: NetBoxKind): boolean {
-    return this.#requestedKinds.has(kind) || this.unread.has(kind);
+    return this.#requestedKinds.has(kind) || this.readErrors.has(kind);
   }
 
   get(kind: NetBoxKind, id: number): ActualObject | undefined {
@@ -60,7 +60,7 @@ export class ActualObjects {
   }
 
   /** Records that objects were requested by ID. */
-  noteRequested(kind: NetBoxKind, ids: readonly number[]): void {
+  recordRequested(kind: NetBoxKind, ids: readonly number[]): void {
     for (const id of ids) this.#requested.add(`${kind}:${id}`);
   }
 
@@ -81,12 +81,12 @@ export class ActualObjects {
 
 /** Returns a field in the form that NetBox accepts for writing: relations as IDs and choices as their value. */
 export function fieldOf({ row }: ActualObject, name: string): unknown {
-  return written(row[name]);
+  return toWritableValue(row[name]);
 }
 
 /** Converts a value from a row to the form that NetBox accepts for writing. */
-export function written(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(written);
+export function toWritableValue(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toWritableValue);
   if (!isRecord(value)) return value ?? null;
   if ('value' in value) return value.value;
   return typeof value.id === 'number' ? value.id : value;
@@ -109,16 +109,16 @@ export function hasSyncTag({ row }: ActualObject): boolean {
   return Array.isArray(row.tags) && row.tags.some((tag) => isRecord(tag) && tag.slug === syncTagSlug);
 }
 
-/** Returns the {@link Memory} stored on an object, or `null` if it is missing or invalid. */
-export function memoryOf(object: ActualObject): Memory | null {
-  const memory = customValuesOf(object)[memoryField];
-  if (!isRecord(memory) || typeof memory.id !== 'string' || typeof memory.name !== 'string') return null;
+/** Returns the {@link SourceInfo} stored on an object, or `null` if it is missing or invalid. */
+export function sourceInfoOf(object: ActualObject): SourceInfo | null {
+  const sourceInfo = customValuesOf(object)[sourceInfoField];
+  if (!isRecord(sourceInfo) || typeof sourceInfo.id !== 'string' || typeof sourceInfo.name !== 'string') return null;
   return {
-    id: memory.id,
-    name: memory.name,
-    ...(typeof memory.label === 'string' ? { label: memory.label } : {}),
-    ...(isRecord(memory.colors) ? { colors: textsOf(memory.colors) } : {}),
-    ...(memory.adopted === true ? { adopted: true } : {}),
+    id: sourceInfo.id,
+    name: sourceInfo.name,
+    ...(typeof sourceInfo.label === 'string' ? { label: sourceInfo.label } : {}),
+    ...(isRecord(sourceInfo.colors) ? { colors: stringValuesOf(sourceInfo.colors) } : {}),
+    ...(sourceInfo.adopted === true ? { adopted: true } : {}),
   };
 }
 
@@ -150,7 +150,7 @@ export function macsOf({ row }: ActualObject): string[] {
   return addresses.filter(isRecord).map(({ mac_address }) => String(mac_address));
 }
 
-function textsOf(record: Readonly<Record<string, unknown>>): Record<string, string> {
+function stringValuesOf(record: Readonly<Record<string, unknown>>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(record).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
   );

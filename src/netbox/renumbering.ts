@@ -1,6 +1,6 @@
 import { hostOf } from './addressObjects.ts';
-import { findLeftovers } from './leftovers.ts';
-import { isCertainlyNew } from './match.ts';
+import { findObsoleteParts } from './leftovers.ts';
+import { willBeCreated } from './match.ts';
 import type { Matching } from './matching.ts';
 import type { FieldChange } from './plan.ts';
 import { fieldOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
@@ -14,27 +14,27 @@ import type { DesiredObject, DesiredObjects } from './wanted.ts';
  * All addresses must be matched first, because one that moved to another guest is not available.
  */
 export function matchRenumbered(desired: DesiredObjects, actual: ActualObjects, matching: Matching): void {
-  const fresh = desired
+  const newAddresses = desired
     .ofKind('ipAddress')
-    .filter(({ key, parent }) => isCertainlyNew(matching.of(key)) && matching.idOf(parent ?? '') !== null);
-  if (fresh.length === 0) return;
-  const leaving = new Map<unknown, ActualObject[]>();
-  for (const { kind, id } of findLeftovers(desired, actual, matching).removals) {
+    .filter(({ key, parent }) => willBeCreated(matching.of(key)) && matching.idOf(parent ?? '') !== null);
+  if (newAddresses.length === 0) return;
+  const released = new Map<unknown, ActualObject[]>();
+  for (const { kind, id } of findObsoleteParts(desired, actual, matching).removals) {
     const address = kind === 'ipAddress' && id !== null ? actual.get(kind, id) : undefined;
     if (address === undefined) continue;
-    const card = matching.keyOf('vmInterface', Number(fieldOf(address, 'assigned_object_id')));
-    leaving.set(card, [...(leaving.get(card) ?? []), address]);
+    const nic = matching.keyOf('vmInterface', Number(fieldOf(address, 'assigned_object_id')));
+    released.set(nic, [...(released.get(nic) ?? []), address]);
   }
-  for (const address of fresh) {
-    const former = leaving
+  for (const address of newAddresses) {
+    const previous = released
       .get(address.parent)
       ?.find(
         (object) =>
           matching.keyOf('ipAddress', object.id) === null &&
           vrfOf(object) === matching.addresses.vrfOf(address.key) &&
-          canBecome(object, address),
+          canBeRenumbered(object, address),
       );
-    if (former !== undefined) matching.take(address.key, former);
+    if (previous !== undefined) matching.assign(address.key, previous);
   }
 }
 
@@ -44,11 +44,11 @@ export function isRenumbering({ field, before, afterText }: FieldChange): boolea
 }
 
 /** Whether an old address has the same family as the new one, and no status or DNS name that would carry over. */
-function canBecome(former: ActualObject, { fields }: DesiredObject): boolean {
+function canBeRenumbered(previous: ActualObject, { fields }: DesiredObject): boolean {
   return (
-    textOf(former, 'address').includes(':') === String(fields.address?.value).includes(':') &&
+    textOf(previous, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(
-      (name) => fields[name]?.upkeep === 'always' || textOf(former, name) === (fields[name]?.value ?? ''),
+      (name) => fields[name]?.updatePolicy === 'always' || textOf(previous, name) === (fields[name]?.value ?? ''),
     )
   );
 }

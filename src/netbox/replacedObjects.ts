@@ -1,19 +1,19 @@
 import { replacedSuffix } from './identities.ts';
-import { kindFacts } from './kinds.ts';
+import { kindDefinitions } from './kinds.ts';
 import { isWritable, nameOfKey } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
 import { customValuesOf, fieldOf, isRecord, type ActualObjects, textOf } from './present.ts';
-import { memoryField, vmidField } from './sharedObjects.ts';
+import { sourceInfoField, vmidField } from './sharedObjects.ts';
 import type { Remark } from './wanted.ts';
 
 /**
  * Detaches NetBox objects whose node name or VMID now belongs to something else. A VM's VMID is cleared in the custom
  * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.
  */
-export function retirements(actual: ActualObjects, matching: Matching): Change[] {
+export function detachReplacedObjects(actual: ActualObjects, matching: Matching): Change[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }): Change[] => {
     if (!isReplaced || !isWritable(matching.of(desired.key))) return [];
     const label = textOf(object, 'name');
@@ -25,12 +25,12 @@ export function retirements(actual: ActualObjects, matching: Matching): Change[]
       reason: netboxChangeMessages.replaced({ name: nameOfKey(desired.key) }),
     } as const;
     const stored = customValuesOf(object);
-    const note = {
+    const sourceValue = {
       name: label,
-      ...(isRecord(stored[memoryField]) ? stored[memoryField] : {}),
-      id: `${desired.memory?.id}${replacedSuffix}`,
+      ...(isRecord(stored[sourceInfoField]) ? stored[sourceInfoField] : {}),
+      id: `${desired.sourceInfo?.id}${replacedSuffix}`,
     };
-    const custom = { [memoryField]: note, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
+    const custom = { [sourceInfoField]: sourceValue, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
     const links =
       object.kind === 'vm'
         ? actual.all('vmState').filter((link) => fieldOf(link, 'virtual_machine') === object.id)
@@ -55,7 +55,7 @@ export function retirements(actual: ActualObjects, matching: Matching): Change[]
 }
 
 function cleared(field: string, after: WrittenValue): FieldChange {
-  return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isLate: false };
+  return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isDeferred: false };
 }
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
@@ -63,7 +63,7 @@ export function duplicateProblems(matching: Matching): Remark[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
     const preserved = matching.objectOf(desired.key);
     if (isReplaced || preserved === null) return [];
-    const { noun } = kindFacts[object.kind];
+    const { noun } = kindDefinitions[object.kind];
     return {
       cluster: desired.cluster,
       label: desired.label,

@@ -13,7 +13,7 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
   ]);
-  const preserved = keepNeeded(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
+  const preserved = withDependencies(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
   const addresses = new Set(preserved.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
   return { ...plan, changes: preserved, releases };
@@ -23,7 +23,7 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
  * Returns the selected changes and the creations that they refer to. The changes must be in write order, with
  * dependencies first.
  */
-export function keepNeeded(changes: readonly Change[], isSelected: (change: Change) => boolean): Change[] {
+export function withDependencies(changes: readonly Change[], isSelected: (change: Change) => boolean): Change[] {
   const needed = new Set<string>();
   // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
   // user's choice.

@@ -2,10 +2,10 @@ import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { PluginFeatures } from './pluginFeatures.ts';
 
 /** The plugin's overwrite flags and sync modes for a cluster. */
-export interface PluginChoices {
+export interface PluginSyncOptions {
   readonly overwrite: Partial<OverwriteFlags>;
   /** Names of the disabled sync modes, such as `sync_mode_mac`. */
-  readonly off: readonly string[];
+  readonly disabledModes: readonly string[];
 }
 
 /** IDs of the default roles by guest type. */
@@ -23,12 +23,12 @@ export interface PluginEndpoint {
   /** Default roles by node name. They take precedence over the endpoint's. */
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
   /** The error from reading the plugin's global settings, which supply the defaults. `null` if they were read. */
-  readonly unreadSettings: string | null;
+  readonly settingsError: string | null;
   /** Whether the plugin's jobs may mark orphaned VMs. */
-  readonly isSweepOn: boolean;
+  readonly marksOrphans: boolean;
   readonly features?: PluginFeatures;
   /** Omitted if the aggregator's configuration applies instead. */
-  readonly choices?: PluginChoices;
+  readonly syncOptions?: PluginSyncOptions;
 }
 
 /** The settings that the desired objects depend on. */

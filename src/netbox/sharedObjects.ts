@@ -1,6 +1,6 @@
 import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
-import { atFirst, type Ref, type DesiredObjects } from './wanted.ts';
+import { onCreate, type Ref, type DesiredObjects } from './wanted.ts';
 
 /** The tag on every object that the sync creates. List requests filter by it. */
 export const syncTag = 'tag:proxbox';
@@ -16,7 +16,7 @@ const discoverySlug = 'proxbox-discovered-';
 export const discoveryTags = ['qemu', 'lxc', 'cluster', 'node'].map((kind) => `tag:${discoverySlug}${kind}`);
 
 /** Whether a tag name or slug belongs to the sync rather than to a guest or a user. */
-export function isOwnTag(tag: string): boolean {
+export function isSyncTag(tag: string): boolean {
   const slug = tag.toLowerCase();
   return slug === syncTagSlug || slug === orphanSlug || slug.startsWith(discoverySlug);
 }
@@ -29,19 +29,19 @@ export const orphanTagFields = {
 } as const;
 
 /** The custom field that records which Proxmox object a NetBox object represents. */
-export const memoryField = 'proxbox';
+export const sourceInfoField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
 /** Custom field that records what the sync owns of an object, see `Ownership`. */
 export const ownershipField = 'proxbox_owned';
 /** Custom field in which release 0.2.0 recorded the VLAN that it set. It is only read. */
 export const legacyVlanField = 'proxbox_vlan';
-export const customFieldNames: readonly string[] = [memoryField, vmidField, ownershipField, legacyVlanField];
+export const customFieldNames: readonly string[] = [sourceInfoField, vmidField, ownershipField, legacyVlanField];
 
 /** Description of the tags that the sync creates, which distinguishes them from users' tags. */
 export const tagDescription = 'Tag of guests in Proxmox';
 
 /** NetBox's default tag color, gray. */
-export const noColor = '9e9e9e';
+export const defaultTagColor = '9e9e9e';
 
 /** Returns the key of the NetBox tag for a Proxmox tag. Tags that differ only in case or punctuation share a key. */
 export function tagKey(name: string): string {
@@ -60,56 +60,56 @@ export class SharedObjects {
     // These precede the sync tag because dependencies must come first.
     for (const key of discoveryTags) {
       const slug = key.slice('tag:'.length);
-      const fields = { name: atFirst(slug), slug: atFirst(slug) };
-      objects.add({ kind: 'tag', key, label: slug, isSupport: true, fields });
+      const fields = { name: onCreate(slug), slug: onCreate(slug) };
+      objects.add({ kind: 'tag', key, label: slug, isOnDemand: true, fields });
     }
     objects.add({
       kind: 'tag',
       key: syncTag,
       label: 'Proxbox',
-      isSupport: true,
+      isOnDemand: true,
       fields: {
-        name: atFirst('Proxbox'),
-        slug: atFirst(syncTagSlug),
-        color: atFirst('ff5722'),
-        description: atFirst('Kept up to date from Proxmox by Proxbox'),
+        name: onCreate('Proxbox'),
+        slug: onCreate(syncTagSlug),
+        color: onCreate('ff5722'),
+        description: onCreate('Kept up to date from Proxmox by Proxbox'),
       },
     });
     objects.add({
       kind: 'tag',
       key: orphanTag,
       label: orphanTagFields.name,
-      isSupport: true,
+      isOnDemand: true,
       fields: Object.fromEntries(
-        Object.entries(orphanTagFields).map(([field, value]) => [field, atFirst(value)]),
+        Object.entries(orphanTagFields).map(([field, value]) => [field, onCreate(value)]),
       ),
     });
-    this.#customField(memoryField, {
-      label: atFirst('Proxbox'),
-      type: atFirst('json'),
-      object_types: atFirst(['virtualization.cluster', 'dcim.device', 'virtualization.virtualmachine']),
-      description: atFirst('Which Proxmox object this is, and what was last written. Kept by Proxbox.'),
-      ui_visible: atFirst('hidden'),
-      ui_editable: atFirst('hidden'),
-      filter_logic: atFirst('disabled'),
+    this.#customField(sourceInfoField, {
+      label: onCreate('Proxbox'),
+      type: onCreate('json'),
+      object_types: onCreate(['virtualization.cluster', 'dcim.device', 'virtualization.virtualmachine']),
+      description: onCreate('Which Proxmox object this is, and what was last written. Kept by Proxbox.'),
+      ui_visible: onCreate('hidden'),
+      ui_editable: onCreate('hidden'),
+      filter_logic: onCreate('disabled'),
     });
     this.#customField(vmidField, {
-      label: atFirst('VMID'),
-      type: atFirst('integer'),
-      object_types: atFirst(['virtualization.virtualmachine']),
-      description: atFirst('Number of the guest in its Proxmox cluster'),
-      ui_visible: atFirst('if-set'),
-      ui_editable: atFirst('no'),
-      filter_logic: atFirst('exact'),
+      label: onCreate('VMID'),
+      type: onCreate('integer'),
+      object_types: onCreate(['virtualization.virtualmachine']),
+      description: onCreate('Number of the guest in its Proxmox cluster'),
+      ui_visible: onCreate('if-set'),
+      ui_editable: onCreate('no'),
+      filter_logic: onCreate('exact'),
     });
     this.#customField(ownershipField, {
-      label: atFirst('Proxbox ownership'),
-      type: atFirst('json'),
-      object_types: atFirst(Object.values(objectTypes)),
-      description: atFirst('The values that Proxbox wrote and may change again. Maintained by Proxbox.'),
-      ui_visible: atFirst('hidden'),
-      ui_editable: atFirst('hidden'),
-      filter_logic: atFirst('disabled'),
+      label: onCreate('Proxbox ownership'),
+      type: onCreate('json'),
+      object_types: onCreate(Object.values(objectTypes)),
+      description: onCreate('The values that Proxbox wrote and may change again. Maintained by Proxbox.'),
+      ui_visible: onCreate('hidden'),
+      ui_editable: onCreate('hidden'),
+      filter_logic: onCreate('disabled'),
     });
   }
 
@@ -120,12 +120,12 @@ export class SharedObjects {
       kind: 'tag',
       key: tagKey(name),
       label: name,
-      isSupport: true,
+      isOnDemand: true,
       fields: {
-        name: atFirst(name.slice(0, 100)),
-        slug: atFirst(slugOf(name)),
-        description: atFirst(tagDescription),
-        ...(color === undefined ? {} : { color: atFirst(color) }),
+        name: onCreate(name.slice(0, 100)),
+        slug: onCreate(slugOf(name)),
+        description: onCreate(tagDescription),
+        ...(color === undefined ? {} : { color: onCreate(color) }),
       },
     });
   }
@@ -140,13 +140,13 @@ export class SharedObjects {
       kind: 'deviceType',
       key: 'deviceType:proxmox-generic-device',
       label: 'Proxmox Generic Device',
-      isSupport: true,
+      isOnDemand: true,
       tags: [syncTag],
-      tagUpkeep: 'once',
+      tagUpdatePolicy: 'once',
       fields: {
-        manufacturer: atFirst(manufacturer),
-        model: atFirst('Proxmox Generic Device'),
-        slug: atFirst('proxmox-generic-device'),
+        manufacturer: onCreate(manufacturer),
+        model: onCreate('Proxmox Generic Device'),
+        slug: onCreate('proxmox-generic-device'),
       },
     });
   }
@@ -197,9 +197,9 @@ export class SharedObjects {
       kind: 'site',
       key: `site:${slug}`,
       label: slug,
-      isSupport: true,
-      isExpected: true,
-      fields: { slug: atFirst(slug) },
+      isOnDemand: true,
+      mustExist: true,
+      fields: { slug: onCreate(slug) },
     });
   }
 
@@ -207,19 +207,19 @@ export class SharedObjects {
     kind: 'manufacturer' | 'role' | 'clusterType' | 'vmType' | 'platform' | 'site',
     slug: string,
     name: string,
-    more: Readonly<Record<string, string | boolean>> = {},
+    extraFields: Readonly<Record<string, string | boolean>> = {},
   ): Ref {
     return this.#objects.add({
       kind,
       key: `${kind}:${slug}`,
       label: name,
-      isSupport: true,
+      isOnDemand: true,
       tags: [syncTag],
-      tagUpkeep: 'once',
+      tagUpdatePolicy: 'once',
       fields: {
-        name: atFirst(name),
-        slug: atFirst(slug),
-        ...Object.fromEntries(Object.entries(more).map(([field, value]) => [field, atFirst(value)])),
+        name: onCreate(name),
+        slug: onCreate(slug),
+        ...Object.fromEntries(Object.entries(extraFields).map(([field, value]) => [field, onCreate(value)])),
       },
     });
   }
@@ -229,8 +229,8 @@ export class SharedObjects {
       kind: 'customField',
       key: `customField:${name}`,
       label: name,
-      isSupport: true,
-      fields: { name: atFirst(name), ...fields },
+      isOnDemand: true,
+      fields: { name: onCreate(name), ...fields },
     });
   }
 }

@@ -32,7 +32,7 @@ export interface GuestNic {
 }
 
 /** An interface as the guest agent reports it. */
-export interface InsideInterface {
+export interface AgentInterface {
   readonly name: string;
   readonly mac: string | null;
   /** With their prefix length, excluding loopback and link-local addresses. */
@@ -58,7 +58,7 @@ export interface GuestParts {
   readonly disks: readonly GuestDisk[] | null;
   readonly nics: readonly GuestNic[];
   /** The interfaces that a VM's agent reports, or `null` if it did not respond. */
-  readonly inside: readonly InsideInterface[] | null;
+  readonly agentInterfaces: readonly AgentInterface[] | null;
   readonly cloudInit: CloudInit | null;
   readonly searchDomain: string | null;
   /** The guest's host name, or `null` if it was not reported. */
@@ -82,7 +82,7 @@ export type Seconds = number | null;
 export interface GuestSnapshot {
   readonly name: string;
   readonly description: string | null;
-  readonly atS: Seconds;
+  readonly timeSeconds: Seconds;
   readonly parent: string | null;
 }
 
@@ -108,7 +108,7 @@ export interface GuestBackup {
   readonly volume: string;
   readonly storage: string;
   readonly vmid: number;
-  readonly atS: Seconds;
+  readonly timeSeconds: Seconds;
   readonly sizeBytes: number | null;
   readonly format: string | null;
   readonly subtype: string | null;
@@ -122,8 +122,8 @@ export interface GuestTask {
   readonly type: string;
   readonly vmid: number;
   readonly user: string;
-  readonly startS: number;
-  readonly endS: Seconds;
+  readonly startSeconds: number;
+  readonly endSeconds: Seconds;
   /** `OK`, or the error message. */
   readonly result: string;
 }
@@ -136,12 +136,12 @@ export interface ReplicationJob {
   readonly source: string | null;
   readonly schedule: string | null;
   readonly comment: string | null;
-  readonly isOff: boolean;
+  readonly isDisabled: boolean;
 }
 
 export interface BackupJob {
   readonly id: string;
-  readonly isOn: boolean;
+  readonly isEnabled: boolean;
   readonly schedule: string | null;
   readonly storage: string | null;
   readonly node: string | null;
@@ -163,17 +163,17 @@ export interface NodeInterface {
 }
 
 /** The reason why data could not be read. */
-export interface Unread {
-  readonly unread: string;
+export interface ReadFailure {
+  readonly readError: string;
 }
 
 /** The input for building the desired objects. */
 export interface FleetSource {
   readonly records: FleetRecords;
   /** By id of the guest's record. */
-  readonly guests: ReadonlyMap<string, GuestParts | Unread>;
+  readonly guests: ReadonlyMap<string, GuestParts | ReadFailure>;
   /** By id of the node's record. */
-  readonly nodes: ReadonlyMap<string, readonly NodeInterface[] | Unread>;
+  readonly nodes: ReadonlyMap<string, readonly NodeInterface[] | ReadFailure>;
   /** By cluster key. Empty if the plugin is not installed. */
   readonly extras: ReadonlyMap<string, ClusterExtras>;
   /** Configured tag colors (`rrggbb`), by cluster key and then by tag. */

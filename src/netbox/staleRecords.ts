@@ -6,7 +6,7 @@ import { fieldOf, type ActualObject, type ActualObjects, textOf } from './presen
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** The plugin records that can become stale, with their name field and owner field. */
-const leftRecords = {
+const expirableRecords = {
   snapshot: { name: 'name', ownerField: 'virtual_machine' },
   backup: { name: 'volume_id', ownerField: 'virtual_machine' },
   replication: { name: 'replication_id', ownerField: 'endpoint' },
@@ -23,20 +23,20 @@ export function findStaleRecords(
   matching: Matching,
 ): Change[] {
   const clusters = desired.ofKind('pluginCluster');
-  const ownerOf = (kind: keyof typeof leftRecords, object: ActualObject): DesiredObject | undefined => {
-    const id = fieldOf(object, leftRecords[kind].ownerField);
-    if (leftRecords[kind].ownerField === 'endpoint')
+  const ownerOf = (kind: keyof typeof expirableRecords, object: ActualObject): DesiredObject | undefined => {
+    const id = fieldOf(object, expirableRecords[kind].ownerField);
+    if (expirableRecords[kind].ownerField === 'endpoint')
       return clusters.find(({ fields }) => fields.endpoint?.value === id);
     const vm = desired.get(matching.keyOf('vm', Number(id)) ?? '');
     return kind === 'snapshot'
-      ? desired.get(`vmState:${vm?.memory?.id}`)
+      ? desired.get(`vmState:${vm?.sourceInfo?.id}`)
       : clusters.find(({ cluster }) => cluster === vm?.cluster);
   };
-  return (Object.keys(leftRecords) as (keyof typeof leftRecords)[]).flatMap((kind) =>
+  return (Object.keys(expirableRecords) as (keyof typeof expirableRecords)[]).flatMap((kind) =>
     actual.all(kind).flatMap((object): Change[] => {
       if (matching.keyOf(kind, object.id) !== null || fieldOf(object, 'status') === 'stale') return [];
       const owner = ownerOf(kind, object);
-      if (owner?.whole.includes(kind) !== true) return [];
+      if (owner?.completeKinds.includes(kind) !== true) return [];
       const isRemoved = kind === 'backup';
       return [
         {
@@ -46,11 +46,11 @@ export function findStaleRecords(
           id: object.id,
           cluster: owner.cluster,
           subject: desired.subjectOf(owner.key),
-          label: textOf(object, leftRecords[kind].name),
+          label: textOf(object, expirableRecords[kind].name),
           reason: netboxChangeMessages.deletedInProxmox(),
           fields: isRemoved
             ? []
-            : [{ field: 'status', before: 'active', after: 'stale', afterText: 'stale', isLate: false }],
+            : [{ field: 'status', before: 'active', after: 'stale', afterText: 'stale', isDeferred: false }],
         },
       ];
     }),

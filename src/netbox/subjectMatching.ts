@@ -1,30 +1,30 @@
-import { Evidence } from './evidence.ts';
+import { MatchIndex } from './evidence.ts';
 import {
-  resemblance,
+  compareGuest,
   type Verdict,
   verdictAfterMove,
-  verdictInPlace,
-  verdictOfUnreadCluster,
+  verdictForSameVmid,
+  verdictForUnreadCluster,
 } from './guestIdentity.ts';
 import { isSameName } from './hostNames.ts';
-import { Identities, isReplaced, type NotedKind, notedKinds, ownName } from './identities.ts';
-import { kindFacts } from './kinds.ts';
-import { type Clue, cluesFor } from './likelyMatches.ts';
+import { Identities, isReplaced, type TrackedKind, trackedKinds, localName } from './identities.ts';
+import { kindDefinitions } from './kinds.ts';
+import { type MatchRule, matchRulesFor } from './likelyMatches.ts';
 import {
   found,
-  held,
+  deferred,
   isWritable,
   type Match,
   type MatchOptions,
   missing,
   nameOfKey,
-  newObject,
+  createNewMapping,
 } from './match.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
-import { fieldOf, hasSyncTag, memoryOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
+import { fieldOf, hasSyncTag, sourceInfoOf, type ActualObject, type ActualObjects, textOf } from './present.ts';
 import type { DesiredObject, DesiredObjects } from './wanted.ts';
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
@@ -42,7 +42,7 @@ export interface Displaced {
  */
 export class SubjectMatching {
   readonly identities: Identities;
-  readonly evidence: Evidence;
+  readonly matchIndex: MatchIndex;
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #options: MatchOptions;
@@ -56,25 +56,25 @@ export class SubjectMatching {
     this.#actual = actual;
     this.#options = options;
     this.identities = new Identities(desired, actual);
-    this.evidence = new Evidence(actual);
-    for (const kind of notedKinds) {
+    this.matchIndex = new MatchIndex(actual);
+    for (const kind of trackedKinds) {
       const step = (search: (object: DesiredObject) => Match | null): void => {
         for (const object of desired.ofKind(kind))
-          if (!this.#matches.has(object.key)) this.#settle(object, search(object));
+          if (!this.#matches.has(object.key)) this.#setMatch(object, search(object));
       };
-      step((object) => (actual.unread.has(kind) || !isWritable(this.of(object.parent)) ? held : null));
-      step((object) => this.#mapped(kind, object));
-      step((object) => this.#identified(kind, object));
-      step((object) => (this.#mappingOf(object) === newObject ? missing : null));
+      step((object) => (actual.readErrors.has(kind) || !isWritable(this.of(object.parent)) ? deferred : null));
+      step((object) => this.#matchByMapping(kind, object));
+      step((object) => this.#matchByIdentity(kind, object));
+      step((object) => (this.#mappingOf(object) === createNewMapping ? missing : null));
       if (kind === 'vm') this.#matchMoved(step);
-      step((object) => this.#hidden(object));
-      for (const clue of cluesFor(kind, {
+      step((object) => this.#blockIfHidden(object));
+      for (const rule of matchRulesFor(kind, {
         desired,
         actual,
-        evidence: this.evidence,
+        matchIndex: this.matchIndex,
         identities: this.identities,
       }))
-        step((object) => this.#likely(object, clue.find(object, this.#idOf(object.parent)), clue.describe));
+        step((object) => this.#matchLikely(object, rule.find(object, this.#idOf(object.parent)), rule.describe));
     }
   }
 
@@ -109,14 +109,14 @@ export class SubjectMatching {
     const containing = this.#desired
       .ofKind('cluster')
       .find(({ key }) => id !== null && this.#idOf(key) === id);
-    return [memoryOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter((key) => key != null);
+    return [sourceInfoOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter((key) => key != null);
   }
 
   #exists(key: string): boolean {
     return this.#desired.has(key) || this.#desired.excluded.has(key);
   }
 
-  #settle({ key }: DesiredObject, match: Match | null): void {
+  #setMatch({ key }: DesiredObject, match: Match | null): void {
     if (match === null) return;
     this.#matches.set(key, match);
     if ('object' in match) this.#claimed.add(match.object);
@@ -132,8 +132,8 @@ export class SubjectMatching {
   }
 
   /** Whether an object is not known to belong to another desired object. */
-  #isFree(object: ActualObject): boolean {
-    const id = memoryOf(object)?.id;
+  #isUnclaimed(object: ActualObject): boolean {
+    const id = sourceInfoOf(object)?.id;
     return (
       !this.#claimed.has(object) &&
       (id === undefined ||
@@ -142,51 +142,51 @@ export class SubjectMatching {
     );
   }
 
-  #mapped(kind: NotedKind, desired: DesiredObject): Match | null {
+  #matchByMapping(kind: TrackedKind, desired: DesiredObject): Match | null {
     const target = this.#mappingOf(desired);
-    if (target === undefined || target === newObject) return null;
-    const noted = this.identities.noted(desired.key);
+    if (target === undefined || target === createNewMapping) return null;
+    const tracked = this.identities.tracked(desired.key);
     const candidates = this.#actual
       .all(kind)
       .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
-    const [object, other] = candidates.length > 1 ? preferring(candidates, noted) : candidates;
+    const [object, other] = candidates.length > 1 ? narrowTo(candidates, tracked) : candidates;
     // A mapping by name still holds after the object was renamed.
-    if (object === undefined && typeof target === 'string' && noted.some((one) => memoryOf(one)?.adopted))
+    if (object === undefined && typeof target === 'string' && tracked.some((candidate) => sourceInfoOf(candidate)?.adopted))
       return null;
-    const params = { kind: kindFacts[kind].noun, target: JSON.stringify(target) };
+    const params = { kind: kindDefinitions[kind].noun, target: JSON.stringify(target) };
     if (object === undefined)
-      return { state: 'blocked', why: netboxFindingMessages.mappingNotFound.message(params) };
+      return { state: 'blocked', reason: netboxFindingMessages.mappingNotFound.message(params) };
     if (other !== undefined)
-      return { state: 'blocked', why: netboxFindingMessages.mappingAmbiguous.message(params) };
-    if (!noted.includes(object) && !this.#isFree(object))
+      return { state: 'blocked', reason: netboxFindingMessages.mappingAmbiguous.message(params) };
+    if (!tracked.includes(object) && !this.#isUnclaimed(object))
       return {
         state: 'blocked',
-        why: netboxFindingMessages.mappingInUse.message(params),
+        reason: netboxFindingMessages.mappingInUse.message(params),
       };
-    for (const former of noted) this.#displaced.set(former, { object: former, desired, isReplaced: true });
-    return found(object, memoryOf(object) === null && !this.evidence.wasCreatedBySync(object));
+    for (const previous of tracked) this.#displaced.set(previous, { object: previous, desired, isReplaced: true });
+    return found(object, sourceInfoOf(object) === null && !this.matchIndex.wasCreatedBySync(object));
   }
 
   /** Matches by the object's source info, or by a link in the plugin. */
-  #identified(kind: NotedKind, desired: DesiredObject): Match | null {
+  #matchByIdentity(kind: TrackedKind, desired: DesiredObject): Match | null {
     const clusterId = this.#idOf(desired.parent);
-    const noted = this.identities.noted(desired.key);
+    const tracked = this.identities.tracked(desired.key);
     const member =
-      clusterId === null ? [] : this.identities.members(kind, clusterId, ownName(desired.memory?.id ?? ''));
+      clusterId === null ? [] : this.identities.members(kind, clusterId, localName(desired.sourceInfo?.id ?? ''));
     const others = [...member, this.identities.linked(desired) ?? []]
       .flat()
-      .filter((one) => this.#isFree(one));
+      .filter((candidate) => this.#isUnclaimed(candidate));
     const candidates = [
-      ...new Set([...noted, ...(noted.length > 0 ? member.filter((one) => this.#isFree(one)) : others)]),
+      ...new Set([...tracked, ...(tracked.length > 0 ? member.filter((candidate) => this.#isUnclaimed(candidate)) : others)]),
     ].filter((object) => !this.#claimed.has(object));
     const verdicts = candidates.map((object): Verdict => {
-      const verdict = kind === 'vm' ? verdictInPlace(this.#resemblance(desired, object)) : 'same';
-      return verdict === 'likely' && this.#mappingOf(desired) === newObject ? 'different' : verdict;
+      const verdict = kind === 'vm' ? verdictForSameVmid(this.#compare(desired, object)) : 'same';
+      return verdict === 'likely' && this.#mappingOf(desired) === createNewMapping ? 'different' : verdict;
     });
     const index = verdicts.includes('same') ? verdicts.indexOf('same') : verdicts.indexOf('likely');
-    for (const [place, object] of candidates.entries())
-      if (place !== index)
-        this.#displaced.set(object, { object, desired, isReplaced: verdicts[place] !== 'same' });
+    for (const [position, object] of candidates.entries())
+      if (position !== index)
+        this.#displaced.set(object, { object, desired, isReplaced: verdicts[position] !== 'same' });
     const object = candidates[index];
     if (object === undefined) return null;
     if (verdicts[index] === 'likely')
@@ -195,25 +195,25 @@ export class SubjectMatching {
     if (
       kind === 'vm' &&
       desired.identity === null &&
-      desired.memory?.name !== '' &&
-      !this.#resemblance(desired, object).name
+      desired.sourceInfo?.name !== '' &&
+      !this.#compare(desired, object).name
     )
-      return held;
-    return found(object, memoryOf(object) === null && !hasSyncTag(object));
+      return deferred;
+    return found(object, sourceInfoOf(object) === null && !hasSyncTag(object));
   }
 
   /** Matches guests that were previously synced under another cluster or VMID. */
   #matchMoved(step: (search: (guest: DesiredObject) => Match | null) => void): void {
     const byUuid = new MultiMap<unknown, ActualObject>();
     for (const vm of this.#actual.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
-    const isCandidate = (vm: ActualObject): boolean => memoryOf(vm) !== null && this.#isFree(vm);
+    const isCandidate = (vm: ActualObject): boolean => sourceInfoOf(vm) !== null && this.#isUnclaimed(vm);
     const withVerdict = (guest: DesiredObject, verdict: Verdict): ActualObject | undefined =>
       [
         ...byUuid.get(guest.identity?.uuid ?? null),
-        ...this.evidence
+        ...this.matchIndex
           .withMacs(guest.identity?.macs ?? [])
           .flatMap(({ id }) => this.#actual.get('vm', id) ?? []),
-      ].find((vm) => isCandidate(vm) && this.#verdictElsewhere(guest, vm) === verdict);
+      ].find((vm) => isCandidate(vm) && this.#verdictForMovedGuest(guest, vm) === verdict);
     step((guest) => {
       const vm = withVerdict(guest, 'same');
       return vm === undefined ? null : found(vm);
@@ -224,34 +224,34 @@ export class SubjectMatching {
         return this.#requestAdoption(
           guest,
           vm,
-          netboxChangeMessages.originOtherGuest({ guest: String(memoryOf(vm)?.id) }),
+          netboxChangeMessages.originOtherGuest({ guest: String(sourceInfoOf(vm)?.id) }),
         );
       const mayHaveMoved =
         guest.identity === null &&
-        this.evidence.named('vm', guest.label).some((one) => isCandidate(one) && this.orphanInfo(one) !== null);
-      return mayHaveMoved ? held : null;
+        this.matchIndex.named('vm', guest.label).some((candidate) => isCandidate(candidate) && this.orphanInfo(candidate) !== null);
+      return mayHaveMoved ? deferred : null;
     });
   }
 
-  #verdictElsewhere(guest: DesiredObject, vm: ActualObject): Verdict {
-    const similarity = this.#resemblance(guest, vm);
+  #verdictForMovedGuest(guest: DesiredObject, vm: ActualObject): Verdict {
+    const similarity = this.#compare(guest, vm);
     if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(similarity);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
-    return verdictOfUnreadCluster(similarity, this.identities.nameOf(vm) === ownName(guest.key));
+    return verdictForUnreadCluster(similarity, this.identities.nameOf(vm) === localName(guest.key));
   }
 
-  #resemblance(guest: DesiredObject, vm: ActualObject) {
-    return resemblance(guest, vm, this.evidence.macsOfVm(vm.id));
+  #compare(guest: DesiredObject, vm: ActualObject) {
+    return compareGuest(guest, vm, this.matchIndex.macsOfVm(vm.id));
   }
 
   /** Blocks an object whose parts are in NetBox under an owner that the token's permission hides. */
-  #hidden(desired: DesiredObject): Match | null {
-    const owner = this.hintedOwners(desired).find(({ kind, id }) => this.#actual.isHidden(kind, id));
+  #blockIfHidden(desired: DesiredObject): Match | null {
+    const owner = this.inferredOwners(desired).find(({ kind, id }) => this.#actual.isHidden(kind, id));
     if (owner === undefined) return null;
     return {
       state: 'blocked',
-      why: netboxFindingMessages.ownerHidden.message({
-        kind: kindFacts[owner.kind].noun,
+      reason: netboxFindingMessages.ownerHidden.message({
+        kind: kindDefinitions[owner.kind].noun,
         name: owner.name,
         id: owner.id,
       }),
@@ -259,34 +259,34 @@ export class SubjectMatching {
   }
 
   /** Returns the devices or VMs whose parts match a desired object, whether or not they were read. */
-  hintedOwners({ kind, label, identity }: DesiredObject) {
+  inferredOwners({ kind, label, identity }: DesiredObject) {
     const macs = identity?.macs ?? [];
     return [
-      ...this.evidence.withMacs(macs),
-      ...this.evidence
+      ...this.matchIndex.withMacs(macs),
+      ...this.matchIndex
         .syncedOwners(kind, label)
         .filter(({ id }) =>
           kind === 'vm'
-            ? macs.length === 0 || this.evidence.macsOfVm(id).length === 0
-            : this.evidence
+            ? macs.length === 0 || this.matchIndex.macsOfVm(id).length === 0
+            : this.matchIndex
                 .ownersOf(identity?.hosts ?? [])
                 .some((owner) => owner.kind === kind && owner.id === id),
         ),
     ];
   }
 
-  #likely(
+  #matchLikely(
     desired: DesiredObject,
     candidates: readonly ActualObject[],
-    describe: Clue['describe'],
+    describe: MatchRule['describe'],
   ): Match | null {
-    const object = candidates.find((one) => this.#isFree(one) && !this.#displaced.has(one));
+    const object = candidates.find((candidate) => this.#isUnclaimed(candidate) && !this.#displaced.has(candidate));
     if (object === undefined) return null;
-    const memory = memoryOf(object);
-    if (memory !== null)
-      return this.#requestAdoption(desired, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
+    const sourceInfo = sourceInfoOf(object);
+    if (sourceInfo !== null)
+      return this.#requestAdoption(desired, object, netboxChangeMessages.originOtherConfig({ cluster: sourceInfo.id }));
     const hasSameName = isSameName(textOf(object, 'name'), desired.label);
-    if (hasSameName && this.evidence.wasCreatedBySync(object)) return found(object);
+    if (hasSameName && this.matchIndex.wasCreatedBySync(object)) return found(object);
     return this.#requestAdoption(
       desired,
       object,
@@ -294,15 +294,15 @@ export class SubjectMatching {
     );
   }
 
-  #requestAdoption({ key }: DesiredObject, object: ActualObject, why: string): Match {
+  #requestAdoption({ key }: DesiredObject, object: ActualObject, reason: string): Match {
     return this.#options.adopts(key, true)
-      ? { state: 'found', object, isAdopted: memoryOf(object) === null, answered: why }
-      : { state: 'question', object, why };
+      ? { state: 'found', object, isAdopted: sourceInfoOf(object) === null, adoptionOrigin: reason }
+      : { state: 'question', object, reason };
   }
 }
 
 /** Returns the preferred objects among the candidates, or all candidates if there are none. */
-function preferring(candidates: readonly ActualObject[], preferred: readonly ActualObject[]) {
+function narrowTo(candidates: readonly ActualObject[], preferred: readonly ActualObject[]) {
   const both = candidates.filter((object) => preferred.includes(object));
   return both.length > 0 ? both : candidates;
 }

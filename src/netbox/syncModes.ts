@@ -1,7 +1,7 @@
 import { type StageQuery, syncModes } from '../contract/plugin/stageRoutes.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Change, NetBoxPlan } from './plan.ts';
-import { keepNeeded } from './selection.ts';
+import { withDependencies } from './selection.ts';
 import { isRef } from './wanted.ts';
 
 /** The sync modes that disable each kind of guest part, including the modes of its parent. */
@@ -23,7 +23,7 @@ const modesOfRecords: Partial<Record<NetBoxKind, string>> = {
 };
 
 /** Returns the names of the sync modes that a request disables. */
-export function switchedOff(query: StageQuery): string[] {
+export function disabledSyncModes(query: StageQuery): string[] {
   return Object.keys(syncModes.shape).filter((name) => query[name as keyof StageQuery] === 'disabled');
 }
 
@@ -34,26 +34,26 @@ export function switchedOff(query: StageQuery): string[] {
  * @param offIn returns the disabled modes of a cluster
  * @param templates keys of the VMs (`vm:prod/900`) that are templates
  */
-export function withoutSwitchedOff(
+export function withoutDisabledModes(
   plan: NetBoxPlan,
-  offIn: (cluster: string) => readonly string[],
+  disabledModesOf: (cluster: string) => readonly string[],
   templates: ReadonlySet<string>,
 ): NetBoxPlan {
-  const left = new Set(
+  const skipped = new Set(
     plan.changes.filter(
-      (change) => change.cluster !== null && isSwitchedOff(change, offIn(change.cluster), templates),
+      (change) => change.cluster !== null && isModeDisabled(change, disabledModesOf(change.cluster), templates),
     ),
   );
-  if (left.size === 0) return plan;
-  const unmade = new Set([...left].filter(({ action }) => action === 'create').map(({ key }) => key));
+  if (skipped.size === 0) return plan;
+  const skippedKeys = new Set([...skipped].filter(({ action }) => action === 'create').map(({ key }) => key));
   const rest = plan.changes
-    .filter((change) => !left.has(change))
+    .filter((change) => !skipped.has(change))
     .map((change) => ({
       ...change,
-      fields: change.fields.filter(({ after }) => !isRef(after) || !unmade.has(after.ref)),
+      fields: change.fields.filter(({ after }) => !isRef(after) || !skippedKeys.has(after.ref)),
     }))
     .filter(({ action, fields }) => action !== 'update' || fields.length > 0);
-  const changes = keepNeeded(
+  const changes = withDependencies(
     rest,
     ({ action, cluster, kind }) => action !== 'create' || (cluster !== null && kind !== 'vlan'),
   );
@@ -61,14 +61,14 @@ export function withoutSwitchedOff(
   return { ...plan, changes, releases: plan.releases.filter(({ addressId }) => addresses.has(addressId)) };
 }
 
-function isSwitchedOff(
+function isModeDisabled(
   { kind, subject }: Change,
-  off: readonly string[],
+  disabledModes: readonly string[],
   templates: ReadonlySet<string>,
 ): boolean {
   if (subject?.startsWith('device:') === true)
-    return off.includes('sync_mode_node') || off.includes('sync_mode_cluster');
-  if (subject?.startsWith('vm:') !== true) return off.includes(modesOfRecords[kind] ?? '');
-  const whole = templates.has(subject) ? 'sync_mode_vm_template' : 'sync_mode_vm';
-  return [whole, ...(modesOfParts[kind] ?? [])].some((name) => off.includes(name));
+    return disabledModes.includes('sync_mode_node') || disabledModes.includes('sync_mode_cluster');
+  if (subject?.startsWith('vm:') !== true) return disabledModes.includes(modesOfRecords[kind] ?? '');
+  const guestMode = templates.has(subject) ? 'sync_mode_vm_template' : 'sync_mode_vm';
+  return [guestMode, ...(modesOfParts[kind] ?? [])].some((name) => disabledModes.includes(name));
 }

@@ -1,7 +1,7 @@
 import type { Matching } from './matching.ts';
-import { memoryOf, type ActualObject, textOf } from './present.ts';
-import { noColor, tagDescription, tagKey } from './sharedObjects.ts';
-import { fact, type DesiredObject, type DesiredObjects } from './wanted.ts';
+import { sourceInfoOf, type ActualObject, textOf } from './present.ts';
+import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
+import { authoritative, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /*
  * NetBox does not show who chose a tag's color. Each cluster therefore records the colors that its tags had in
@@ -9,7 +9,7 @@ import { fact, type DesiredObject, type DesiredObjects } from './wanted.ts';
  */
 
 /** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */
-export function withFollowedColor(
+export function withSyncedColor(
   tag: DesiredObject,
   actual: ActualObject | null,
   desired: DesiredObjects,
@@ -19,31 +19,31 @@ export function withFollowedColor(
   if (actual === null || color === undefined) return tag;
   const name = String(slug?.value);
   const isUncolored =
-    textOf(actual, 'color') === noColor && textOf(actual, 'description') === tagDescription;
-  const isOurs =
+    textOf(actual, 'color') === defaultTagColor && textOf(actual, 'description') === tagDescription;
+  const isOwned =
     isUncolored ||
-    desired.ofKind('cluster').some(({ key, memory }) => {
+    desired.ofKind('cluster').some(({ key, sourceInfo }) => {
       const match = matching.of(key);
-      const last = match.state === 'found' ? memoryOf(match.object)?.colors?.[name] : undefined;
-      return last === textOf(actual, 'color') && memory?.colors?.[name] === color.value;
+      const last = match.state === 'found' ? sourceInfoOf(match.object)?.colors?.[name] : undefined;
+      return last === textOf(actual, 'color') && sourceInfo?.colors?.[name] === color.value;
     });
-  return isOurs ? { ...tag, fields: { ...tag.fields, color: fact(color.value) } } : tag;
+  return isOwned ? { ...tag, fields: { ...tag.fields, color: authoritative(color.value) } } : tag;
 }
 
 /**
  * Returns the cluster with the tag colors to record. A tag that is not compared now, or has no color now, keeps its
  * recorded one.
  */
-export function withNotedColors(
+export function withRecordedColors(
   cluster: DesiredObject,
   actual: ActualObject | null,
   desired: DesiredObjects,
 ): DesiredObject {
-  const { memory } = cluster;
-  const last = actual === null ? undefined : memoryOf(actual)?.colors;
-  if (memory === null || last === undefined) return cluster;
-  const current = Object.entries(memory.colors ?? {}).filter(
+  const { sourceInfo } = cluster;
+  const last = actual === null ? undefined : sourceInfoOf(actual)?.colors;
+  if (sourceInfo === null || last === undefined) return cluster;
+  const current = Object.entries(sourceInfo.colors ?? {}).filter(
     ([slug]) => !Object.hasOwn(last, slug) || desired.has(tagKey(slug)),
   );
-  return { ...cluster, memory: { ...memory, colors: { ...last, ...Object.fromEntries(current) } } };
+  return { ...cluster, sourceInfo: { ...sourceInfo, colors: { ...last, ...Object.fromEntries(current) } } };
 }

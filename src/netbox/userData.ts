@@ -9,9 +9,9 @@ import {
   type ActualObject,
   type ActualObjects,
   textOf,
-  written,
+  toWritableValue,
 } from './present.ts';
-import { customFieldNames, isOwnTag } from './sharedObjects.ts';
+import { customFieldNames, isSyncTag } from './sharedObjects.ts';
 
 /** Fields in which a user may have stored something on a part. */
 const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
@@ -55,7 +55,7 @@ export function userDataOf(object: ActualObject, ownership: Ownership, actual: A
   );
   return [
     ...fields,
-    ...(tags.some(({ slug }) => !isOwnTag(String(slug))) ? ['tags'] : []),
+    ...(tags.some(({ slug }) => !isSyncTag(String(slug))) ? ['tags'] : []),
     ...custom.map(([name]) => name),
     ...(macsOf(object).length > 1 ? ['mac_addresses'] : []),
     ...actual.dependentsOf(object),
@@ -64,5 +64,5 @@ export function userDataOf(object: ActualObject, ownership: Ownership, actual: A
 
 function isDefault(name: string, value: unknown, actual: ActualObjects): boolean {
   const field = actual.all('customField').find((object) => textOf(object, 'name') === name);
-  return field !== undefined && JSON.stringify(field.row.default) === JSON.stringify(written(value));
+  return field !== undefined && JSON.stringify(field.row.default) === JSON.stringify(toWritableValue(value));
 }

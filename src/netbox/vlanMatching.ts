@@ -6,11 +6,11 @@ import { fieldOf, isRecord, type ActualObject, type ActualObjects } from './pres
 import { isRef, type Ref, type DesiredObject, type DesiredObjects } from './wanted.ts';
 
 /** How closely a VLAN's scope matches a cluster, best first. */
-const fits = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
-type Fit = keyof typeof fits;
+const scopeRanks = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
+type ScopeMatch = keyof typeof scopeRanks;
 
 /** A cluster's site and tenant in NetBox. Values are `null` if they are not set or not created yet. */
-interface Place {
+interface ClusterLocation {
   readonly site: number | null;
   readonly cluster: ActualObject | null;
   readonly tenant: unknown;
@@ -25,8 +25,8 @@ export class VlanMatching {
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
   /** Keys of the VLANs that this plan makes, by site, tenant and number. */
-  readonly #made = new Map<string, string>();
-  readonly #sameAs = new Map<string, string>();
+  readonly #created = new Map<string, string>();
+  readonly #aliases = new Map<string, string>();
 
   constructor(desired: DesiredObjects, actual: ActualObjects, matching: Matching) {
     this.#desired = desired;
@@ -39,22 +39,22 @@ export class VlanMatching {
     // Every interface has its VLAN already.
     if (!this.#actual.wasRequested('vlan')) return { state: 'held' };
     const vid = vlan.fields.vid?.value;
-    const place = this.#placeOf(vlan);
+    const location = this.#locationOf(vlan);
     const candidates = this.#actual
       .all('vlan')
       .filter((object) => fieldOf(object, 'vid') === vid)
       .flatMap((object) => {
-        const fit = this.#fitOf(object, place);
-        const tenant = tenantRank(fieldOf(object, 'tenant'), place.tenant);
-        return fit === null || tenant === null ? [] : [{ object, fit, rank: fits[fit] * 3 + tenant }];
+        const scopeMatch = this.#scopeMatchOf(object, location);
+        const tenant = tenantRank(fieldOf(object, 'tenant'), location.tenant);
+        return scopeMatch === null || tenant === null ? [] : [{ object, fit: scopeMatch, rank: scopeRanks[scopeMatch] * 3 + tenant }];
       })
       .sort((a, b) => a.rank - b.rank);
     const [best, next] = candidates;
     if (best === undefined) {
-      const { site, tenant } = this.inItsSite(vlan).fields;
-      const twin = JSON.stringify([site?.value, tenant?.value, vid]);
-      this.#made.set(twin, this.#made.get(twin) ?? vlan.key);
-      this.#sameAs.set(vlan.key, this.#made.get(twin) ?? vlan.key);
+      const { site, tenant } = this.withSite(vlan).fields;
+      const identityKey = JSON.stringify([site?.value, tenant?.value, vid]);
+      this.#created.set(identityKey, this.#created.get(identityKey) ?? vlan.key);
+      this.#aliases.set(vlan.key, this.#created.get(identityKey) ?? vlan.key);
       return { state: 'missing' };
     }
     if (best.fit !== 'unclear' && best.rank !== next?.rank)
@@ -63,18 +63,18 @@ export class VlanMatching {
       best.fit === 'unclear' ? netboxFindingMessages.vlanScopeUnknown : netboxFindingMessages.vlanAmbiguous;
     return {
       state: 'blocked',
-      why: format.message({ vid: Number(vid) }),
+      reason: format.message({ vid: Number(vid) }),
     };
   }
 
   /** Returns the reference that interfaces use for a desired VLAN. Clusters in the same site share a new VLAN. */
-  named({ ref }: Ref): Ref {
-    return { ref: this.#sameAs.get(ref) ?? ref };
+  canonicalRef({ ref }: Ref): Ref {
+    return { ref: this.#aliases.get(ref) ?? ref };
   }
 
   /** Returns a new VLAN in its cluster's site. For a cluster without a site it is global, as NetBox requires. */
-  inItsSite(vlan: DesiredObject): DesiredObject {
-    const { site } = this.#placeOf(vlan);
+  withSite(vlan: DesiredObject): DesiredObject {
+    const { site } = this.#locationOf(vlan);
     const field = vlan.fields.site;
     if (field === undefined) return vlan;
     const isInSite = clusterSite(vlan.parent ?? '', this.#desired, this.#matching) !== null;
@@ -82,19 +82,19 @@ export class VlanMatching {
     return { ...vlan, fields: { ...vlan.fields, site: { ...field, value } } };
   }
 
-  #placeOf(vlan: DesiredObject): Place {
+  #locationOf(vlan: DesiredObject): ClusterLocation {
     const match = this.#matching.of(vlan.parent ?? '');
     const cluster = match.state === 'found' ? match.object : null;
-    const chosen = memberSite(vlan.parent ?? '', this.#desired, this.#matching);
-    const site = isRef(chosen) ? this.#matching.idOf(chosen.ref) : chosen;
+    const selected = memberSite(vlan.parent ?? '', this.#desired, this.#matching);
+    const site = isRef(selected) ? this.#matching.idOf(selected.ref) : selected;
     const tenant = vlan.fields.tenant?.value ?? (cluster === null ? null : fieldOf(cluster, 'tenant'));
     return { site, cluster, tenant };
   }
 
   /** Returns `null` if the VLAN's scope excludes the cluster. */
-  #fitOf(vlan: ActualObject, place: Place): Fit | null {
+  #scopeMatchOf(vlan: ActualObject, location: ClusterLocation): ScopeMatch | null {
     const site = fieldOf(vlan, 'site');
-    if (site !== null) return site === place.site ? 'own' : null;
+    if (site !== null) return site === location.site ? 'own' : null;
     const groupId = fieldOf(vlan, 'group');
     if (groupId === null) return 'global';
     const group = this.#actual.get('vlanGroup', Number(groupId));
@@ -104,29 +104,29 @@ export class VlanMatching {
       case null:
         return 'global';
       case 'dcim.site':
-        return scope === place.site ? 'own' : null;
+        return scope === location.site ? 'own' : null;
       case 'virtualization.cluster':
-        return scope === place.cluster?.id ? 'own' : null;
+        return scope === location.cluster?.id ? 'own' : null;
       case 'virtualization.clustergroup':
-        return place.cluster !== null && scope === fieldOf(place.cluster, 'group') ? 'wider' : null;
+        return location.cluster !== null && scope === fieldOf(location.cluster, 'group') ? 'wider' : null;
       case 'dcim.region':
-        return this.#fitAbove(place.site, 'region', scope);
+        return this.#parentScopeMatch(location.site, 'region', scope);
       case 'dcim.sitegroup':
-        return this.#fitAbove(place.site, 'group', scope);
+        return this.#parentScopeMatch(location.site, 'group', scope);
       default:
         return null;
     }
   }
 
   /** A site's row has its direct region or group, but only the number of that one's ancestors. */
-  #fitAbove(siteId: number | null, field: 'region' | 'group', scope: unknown): Fit | null {
+  #parentScopeMatch(siteId: number | null, field: 'region' | 'group', scope: unknown): ScopeMatch | null {
     if (siteId === null) return null;
     const site = this.#actual.get('site', siteId);
     if (site === undefined) return 'unclear';
-    const above = site.row[field];
-    if (!isRecord(above)) return null;
-    if (above.id === scope) return 'wider';
-    return Number(above._depth) > 0 ? 'unclear' : null;
+    const parentScope = site.row[field];
+    if (!isRecord(parentScope)) return null;
+    if (parentScope.id === scope) return 'wider';
+    return Number(parentScope._depth) > 0 ? 'unclear' : null;
   }
 }
 
@@ -134,8 +134,8 @@ export class VlanMatching {
  * Ranks the cluster's tenant first, then no tenant. Another tenant is eligible only if the cluster has none;
  * otherwise the result is `null`.
  */
-function tenantRank(theirs: unknown, ours: unknown): number | null {
-  if (theirs === ours) return 0;
-  if (theirs === null) return 1;
-  return ours === null ? 2 : null;
+function tenantRank(vlanTenant: unknown, clusterTenant: unknown): number | null {
+  if (vlanTenant === clusterTenant) return 0;
+  if (vlanTenant === null) return 1;
+  return clusterTenant === null ? 2 : null;
 }

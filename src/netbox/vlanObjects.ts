@@ -1,8 +1,8 @@
 import { syncTag } from './sharedObjects.ts';
-import { atFirst, fact, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
+import { onCreate, authoritative, type Ref, type DesiredField, type DesiredObjects } from './wanted.ts';
 
 /** The properties of a cluster that its VLANs depend on. */
-export interface VlanPlace {
+export interface VlanScope {
   readonly key: string;
   readonly ref: Ref;
   readonly site: Ref;
@@ -13,26 +13,26 @@ export interface VlanPlace {
 /** Adds the desired VLAN of an interface. Returns the field that refers to it, or no field for an untagged interface. */
 export function addVlan(
   vid: number | null,
-  place: VlanPlace,
+  scope: VlanScope,
   objects: DesiredObjects,
 ): Readonly<Record<string, DesiredField>> {
   if (vid === null) return {};
   const vlan = objects.add({
     kind: 'vlan',
-    key: `vlan:${place.key}/${vid}`,
-    cluster: place.key,
-    parent: place.ref.ref,
+    key: `vlan:${scope.key}/${vid}`,
+    cluster: scope.key,
+    parent: scope.ref.ref,
     label: `VLAN ${vid}`,
-    isSupport: true,
+    isOnDemand: true,
     tags: [syncTag],
-    tagUpkeep: 'once',
+    tagUpdatePolicy: 'once',
     fields: {
-      vid: atFirst(vid),
-      name: atFirst(`VLAN ${vid}`),
-      status: atFirst('active'),
-      site: atFirst(place.site),
-      ...place.owner,
+      vid: onCreate(vid),
+      name: onCreate(`VLAN ${vid}`),
+      status: onCreate('active'),
+      site: onCreate(scope.site),
+      ...scope.owner,
     },
   });
-  return { untagged_vlan: fact(vlan) };
+  return { untagged_vlan: authoritative(vlan) };
 }

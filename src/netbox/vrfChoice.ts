@@ -16,7 +16,7 @@ export function vrfOf(object: ActualObject): VrfId {
 }
 
 /** Chooses the VRF of an address: the configured one, else its interface's, else that of the prefixes which contain it. */
-export class VrfChoice {
+export class VrfSelector {
   readonly #actual: ActualObjects;
   readonly #prefixes: readonly { readonly object: ActualObject; readonly network: IpNetwork | null }[];
 
@@ -34,12 +34,12 @@ export class VrfChoice {
       .all('vrf')
       .filter((object) => isSameName(textOf(object, 'name'), vrfName) || textOf(object, 'rd') === vrfName);
     if (vrf !== undefined && other === undefined) return vrf.id;
-    return { state: 'blocked', why: this.#lookupError(vrfName, vrf !== undefined) };
+    return { state: 'blocked', reason: this.#lookupError(vrfName, vrf !== undefined) };
   }
 
   #lookupError(vrf: string, isAmbiguous: boolean): Message {
     if (isAmbiguous) return netboxFindingMessages.vrfAmbiguous.message({ vrf });
-    const reason = this.#actual.unread.get('vrf');
+    const reason = this.#actual.readErrors.get('vrf');
     return reason === undefined
       ? netboxFindingMessages.vrfNotFound.message({ vrf })
       : netboxFindingMessages.vrfsUnreadable.message({ vrf, reason });
@@ -53,18 +53,18 @@ export class VrfChoice {
    */
   choose(
     address: DesiredObject,
-    card: ActualObject | null,
+    nic: ActualObject | null,
     existing: readonly ActualObject[],
   ): VrfId | Match {
     const configured = this.configured(address);
     if (configured !== undefined) return configured;
-    if (card !== null && vrfOf(card) !== null) return vrfOf(card);
+    if (nic !== null && vrfOf(nic) !== null) return vrfOf(nic);
     const host = parseNetwork(String(address.fields.address?.value));
-    const holding = this.#prefixes
+    const containingPrefixes = this.#prefixes
       .filter(({ network }) => contains(network, host))
       .map(({ object }) => object);
-    const used = holding.filter((prefix) => fieldOf(prefix, 'status') !== 'container');
-    const prefixes = used.length > 0 ? used : holding;
+    const used = containingPrefixes.filter((prefix) => fieldOf(prefix, 'status') !== 'container');
+    const prefixes = used.length > 0 ? used : containingPrefixes;
     const [only, other] = new Set(prefixes.map(vrfOf));
     if (only !== undefined && other === undefined) return only;
     // Without a matching prefix, an unassigned address in a VRF may be the intended one.
@@ -75,7 +75,7 @@ export class VrfChoice {
     const tables = [...new Set([...prefixes, ...free].map(tableName))].join(', ');
     return {
       state: 'skipped',
-      why: netboxFindingMessages.vrfUndetermined.message({ tables }),
+      reason: netboxFindingMessages.vrfUndetermined.message({ tables }),
     };
   }
 }

@@ -20,13 +20,13 @@ export type FieldValue = Scalar | Ref | readonly string[];
  * - `ifEmpty`: while the field is empty.
  * - `once`: only when the object is created.
  */
-export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
+export type UpdatePolicy = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
 
 export interface DesiredField {
   readonly value: FieldValue;
-  readonly upkeep: Upkeep;
+  readonly updatePolicy: UpdatePolicy;
   /** True if Proxmox is the source of truth. Other fields are not written on manually entered objects. */
-  readonly isFact: boolean;
+  readonly isAuthoritative: boolean;
   /** NetBox's default value, if it is not `null`. */
   readonly blank?: Scalar;
   /** Alternative references, in order of preference, in case the first target cannot be written. */
@@ -37,7 +37,7 @@ export interface DesiredField {
  * Identifies the Proxmox object that a NetBox object represents. It is stored in a hidden custom field, so that the
  * object is found again after a rename.
  */
-export interface Memory {
+export interface SourceInfo {
   /** The cluster's key in the configuration, followed by a slash and the node name or VMID. */
   readonly id: string;
   /** Name in Proxmox when it was last written. */
@@ -73,9 +73,9 @@ export interface DesiredObject {
   readonly fields: Readonly<Record<string, DesiredField>>;
   /** Keys of the required tags. Other tags are left unchanged. */
   readonly tags: readonly string[];
-  readonly tagUpkeep: Upkeep;
+  readonly tagUpdatePolicy: UpdatePolicy;
   /** Only on clusters, devices and virtual machines. */
-  readonly memory: Memory | null;
+  readonly sourceInfo: SourceInfo | null;
   /** `null` where it is unknown. */
   readonly identity: Identity | null;
   /** For an address: the configured VRF, or `null` for the global table. */
@@ -83,11 +83,11 @@ export interface DesiredObject {
   /** Values of other custom fields. */
   readonly customFields: Readonly<Record<string, Scalar>>;
   /** The kinds of parts that are listed completely. Any other synced part of these kinds is obsolete. */
-  readonly whole: readonly NetBoxKind[];
+  readonly completeKinds: readonly NetBoxKind[];
   /** Created only if another change refers to it. */
-  readonly isSupport: boolean;
+  readonly isOnDemand: boolean;
   /** Never created, because the configuration refers to it as an existing object. */
-  readonly isExpected: boolean;
+  readonly mustExist: boolean;
 }
 
 /** A finding about an object, whether or not the object is written. */
@@ -124,13 +124,13 @@ export class DesiredObjects {
         cluster: null,
         parent: null,
         tags: [],
-        tagUpkeep: 'always',
-        memory: null,
+        tagUpdatePolicy: 'always',
+        sourceInfo: null,
         identity: null,
         customFields: {},
-        whole: [],
-        isSupport: false,
-        isExpected: false,
+        completeKinds: [],
+        isOnDemand: false,
+        mustExist: false,
         ...object,
       });
     }
@@ -172,7 +172,7 @@ export class DesiredObjects {
     for (let next: string | null = key; next !== null; ) {
       const object = this.#objects.get(next);
       if (object === undefined) return null;
-      if (object.memory !== null) return next;
+      if (object.sourceInfo !== null) return next;
       next = object.parent;
     }
     return null;
@@ -188,28 +188,28 @@ export class DesiredObjects {
 }
 
 /** Returns a field for which Proxmox is the source of truth. */
-export function fact(value: FieldValue): DesiredField {
-  return { value, upkeep: 'always', isFact: true };
+export function authoritative(value: FieldValue): DesiredField {
+  return { value, updatePolicy: 'always', isAuthoritative: true };
 }
 
 /** Returns a field that is set only when the object is created. */
-export function atFirst(value: FieldValue): DesiredField {
-  return { value, upkeep: 'once', isFact: false };
+export function onCreate(value: FieldValue): DesiredField {
+  return { value, updatePolicy: 'once', isAuthoritative: false };
 }
 
 /** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
 export function overwritable(overwrites: boolean, value: FieldValue): DesiredField {
-  return { value, upkeep: overwrites ? 'always' : 'once', isFact: false };
+  return { value, updatePolicy: overwrites ? 'always' : 'once', isAuthoritative: false };
 }
 
 /** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */
-export function owned(value: FieldValue): DesiredField {
-  return { value, upkeep: 'ifOurs', isFact: false };
+export function whileOwned(value: FieldValue): DesiredField {
+  return { value, updatePolicy: 'ifOurs', isAuthoritative: false };
 }
 
 /** Returns a field that is set only while it is empty. */
-export function whereEmpty(value: FieldValue): DesiredField {
-  return { value, upkeep: 'ifEmpty', isFact: true };
+export function ifEmpty(value: FieldValue): DesiredField {
+  return { value, updatePolicy: 'ifEmpty', isAuthoritative: true };
 }
 
 /** Whether a value is a reference to another desired object. */

@@ -9,15 +9,15 @@ import type { FleetSource } from './source.ts';
 import { DesiredObjects } from './wanted.ts';
 
 /** Builds the desired NetBox objects for these clusters. Clusters without current data are skipped. */
-export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings): DesiredObjects {
-  const objects = new DesiredObjects(general.excludePrefixes);
+export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxSettings): DesiredObjects {
+  const objects = new DesiredObjects(globalSettings.excludePrefixes);
   const shared = new SharedObjects(
     objects,
     source.records.clusters.flatMap(({ key }) => [...(source.tagColors.get(key) ?? [])]),
   );
   for (const cluster of source.records.clusters) {
-    if (whyNotRead(cluster) !== null) continue;
-    const tenant = general.tenants?.get(cluster.key);
+    if (unreadReason(cluster) !== null) continue;
+    const tenant = globalSettings.tenants?.get(cluster.key);
     if (typeof tenant === 'string') {
       objects.problem(
         cluster.key,
@@ -26,9 +26,9 @@ export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings
       );
       continue;
     }
-    const chosen = general.endpoints?.get(cluster.key)?.choices?.overwrite;
-    const settings = { ...general, overwrite: { ...general.overwrite, ...chosen } };
-    const place = addCluster(cluster, source, objects, shared, settings);
+    const selected = globalSettings.endpoints?.get(cluster.key)?.syncOptions?.overwrite;
+    const settings = { ...globalSettings, overwrite: { ...globalSettings.overwrite, ...selected } };
+    const scope = addCluster(cluster, source, objects, shared, settings);
     const guests = source.records.guests
       .filter((guest) => guest.cluster === cluster.key)
       .sort((a, b) => a.vmid - b.vmid);
@@ -36,14 +36,14 @@ export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings
     const records =
       endpoint === undefined || !settings.withRecords
         ? null
-        : new PluginRecords(place, endpoint.id, objects, settings.overwrite);
+        : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.withRecords && settings.endpoints !== null)
       objects.remark(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
-    if (endpoint?.unreadSettings != null)
+    if (endpoint?.settingsError != null)
       objects.remark(
         cluster.key,
         cluster.name,
-        netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.unreadSettings }),
+        netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.settingsError }),
       );
     records?.addCluster(source);
     for (const guest of guests) {
@@ -52,8 +52,8 @@ export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings
         continue;
       }
       const parts = source.guests.get(guest.id);
-      const vm = addGuest(guest, parts, place, objects, shared, settings);
-      if (vm !== null) records?.addGuest(guest, vm, parts === undefined || 'unread' in parts ? null : parts);
+      const vm = addGuest(guest, parts, scope, objects, shared, settings);
+      if (vm !== null) records?.addGuest(guest, vm, parts === undefined || 'readError' in parts ? null : parts);
     }
     const extras = source.extras.get(cluster.key);
     if (extras !== undefined) records?.addJobs(extras);
@@ -62,7 +62,7 @@ export function buildDesiredObjects(source: FleetSource, general: NetBoxSettings
 }
 
 /** Returns the reason why a cluster cannot be compared with NetBox, or `null` if its nodes and guests were read. */
-export function whyNotRead(cluster: Cluster): string | null {
+export function unreadReason(cluster: Cluster): string | null {
   const { freshness, sections, duplicateOf } = cluster;
   if (duplicateOf !== null) return netboxFindingMessages.duplicateCluster({ cluster: duplicateOf });
   const error = freshness.error ?? sections.status.error ?? sections.resources.error;

@@ -6,16 +6,16 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import type { PluginCalls } from '../support/plugin/pluginCalls.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
-import { PluginSetting } from './pluginHarness.ts';
+import { PluginFixture } from './pluginHarness.ts';
 
 const encryption = { netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' } };
 
 describe('the backend for the NetBox plugin', () => {
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   beforeEach(async () => {
-    setting = await PluginSetting.start();
+    fixture = await PluginFixture.start();
   });
-  afterEach(() => setting.stop());
+  afterEach(() => fixture.stop());
 
   /** Names of the clusters that the HA page shows for these endpoints. */
   const clustersOn = async (plugin: PluginCalls, ids: string): Promise<string[]> => {
@@ -27,7 +27,7 @@ describe('the backend for the NetBox plugin', () => {
   };
 
   it("is detected by the plugin and accepts only the plugin's key", async () => {
-    const { plugin } = await setting.open(['lab']);
+    const { plugin } = await fixture.open(['lab']);
     const { body } = await plugin.call('GET', '/', undefined, true);
     assert.match((body as { message: string }).message, /^Proxbox Backend/);
     assert.equal(await plugin.checkKey(), 'accepted');
@@ -36,7 +36,7 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('accepts its first key from NetBox only if it is the bootstrap secret', async () => {
-    const { plugin, opened } = await setting.open(['lab'], { apiKeys: [] });
+    const { plugin, opened } = await fixture.open(['lab'], { apiKeys: [] });
     assert.equal(await plugin.checkKey(), 'not registered: 403');
     plugin.key = readFileSync(opened.writeSide?.firstKey?.file ?? assert.fail(), 'utf8').trim();
     assert.equal(await plugin.checkKey(), 'registered');
@@ -46,15 +46,15 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it("identifies a configured cluster by its endpoint's NetBox ID, without storing credentials", async () => {
-    const { plugin, admin } = await setting.open(['lab', 'edge'], encryption);
-    const pushed = setting.endpoint('edge', 7);
-    const { status, body } = await plugin.call('POST', '/proxmox/endpoints', pushed);
+    const { plugin, admin } = await fixture.open(['lab', 'edge'], encryption);
+    const registration = fixture.endpoint('edge', 7);
+    const { status, body } = await plugin.call('POST', '/proxmox/endpoints', registration);
     assert.equal(status, 200, JSON.stringify(body));
-    const { password: _1, token_name: _2, token_value: _3, ...shown } = pushed;
+    const { password: _1, token_name: _2, token_value: _3, ...shown } = registration;
     assert.deepEqual(body, { ...shown, id: 7, allow_writes: false });
     assert.deepEqual((await plugin.call('GET', '/proxmox/endpoints')).body, [body]);
     assert.deepEqual((await plugin.call('GET', '/proxmox/endpoints/7')).body, body);
-    assert.deepEqual((await plugin.call('PUT', '/proxmox/endpoints/7', pushed)).body, body);
+    assert.deepEqual((await plugin.call('PUT', '/proxmox/endpoints/7', registration)).body, body);
     assert.equal((await plugin.call('GET', '/proxmox/endpoints/1')).status, 404);
     assert.equal((await clustersOn(plugin, '7')).length, 1);
     assert.deepEqual(await clustersOn(plugin, '1,2'), []);
@@ -62,8 +62,8 @@ describe('the backend for the NetBox plugin', () => {
     const off = { enabled: false, allow_packer_template_builds: false };
     assert.equal((await plugin.call('PUT', '/proxmox/endpoints/7', off)).status, 200);
     assert.deepEqual(await clustersOn(plugin, '7'), []);
-    assert.equal(setting.isStored(pushed.token_value), false);
-    assert.equal(setting.isStored(pushed.name), true);
+    assert.equal(fixture.isStored(registration.token_value), false);
+    assert.equal(fixture.isStored(registration.name), true);
     // The journal has the two changes, but not the unchanged repeat.
     const journal = await admin.call('GET', '/audit?action=netbox_registration');
     const { entries } = journal.body as { entries: { target: string }[] };
@@ -74,14 +74,14 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('polls a cluster that only NetBox registered, with encrypted credentials that survive a restart', async () => {
-    const first = await setting.open(['edge'], encryption);
-    const pushed = setting.endpoint('lab', 3);
-    assert.equal((await first.plugin.call('POST', '/proxmox/endpoints', pushed)).status, 200);
+    const first = await fixture.open(['edge'], encryption);
+    const registration = fixture.endpoint('lab', 3);
+    assert.equal((await first.plugin.call('POST', '/proxmox/endpoints', registration)).status, 200);
     assert.deepEqual(await clustersOn(first.plugin, '3'), ['lab']);
-    assert.equal(setting.isStored(pushed.token_value), false);
+    assert.equal(fixture.isStored(registration.token_value), false);
     await first.stop();
 
-    const { plugin, admin } = await setting.open(['edge'], encryption);
+    const { plugin, admin } = await fixture.open(['edge'], encryption);
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
     const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
     assert.deepEqual(
@@ -91,7 +91,7 @@ describe('the backend for the NetBox plugin', () => {
     assert.ok(fleet.guests.some(({ cluster }) => cluster === 'cluster-3'));
 
     // With another key the credentials are lost until NetBox sends them again, as it does with every job.
-    const other = await setting.open(['edge'], {
+    const other = await fixture.open(['edge'], {
       netboxPlugin: { encryptionKey: 'another-key-in-the-configuration-000001' },
     });
     const keyless = await other.plugin.call('GET', '/proxmox/cluster/status?proxmox_endpoint_ids=3');
@@ -100,14 +100,14 @@ describe('the backend for the NetBox plugin', () => {
       ((await other.plugin.call('GET', '/admin/encryption/status')).body as Record<string, unknown>)
         .encrypted_credentials_verified;
     assert.equal(await isReadable(), false);
-    assert.equal((await other.plugin.call('PUT', '/proxmox/endpoints/3', pushed)).status, 200);
+    assert.equal((await other.plugin.call('PUT', '/proxmox/endpoints/3', registration)).status, 200);
     assert.deepEqual(await clustersOn(other.plugin, '3'), ['lab']);
     assert.equal(await isReadable(), true);
     await other.stop();
-    assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', pushed)).status, 200);
+    assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', registration)).status, 200);
 
     // A new address requires new credentials.
-    const { token_value: _, ...elsewhere } = { ...pushed, port: pushed.port + 1 };
+    const { token_value: _, ...elsewhere } = { ...registration, port: registration.port + 1 };
     const moved = await plugin.call('PUT', '/proxmox/endpoints/3', elsewhere);
     assert.equal(moved.status, 422);
     assert.match(JSON.stringify(moved.body), messagePattern(pluginBackendMessages.credentialsRequired));
@@ -120,13 +120,13 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('uses the configured cluster once a registered one is added to the configuration', async () => {
-    const first = await setting.open(['edge'], encryption);
-    const pushed = { ...setting.endpoint('lab', 3), name: 'lab (nb:3)' };
-    await first.plugin.call('POST', '/proxmox/endpoints', pushed);
+    const first = await fixture.open(['edge'], encryption);
+    const registration = { ...fixture.endpoint('lab', 3), name: 'lab (nb:3)' };
+    await first.plugin.call('POST', '/proxmox/endpoints', registration);
     await first.stop();
-    const { plugin, admin } = await setting.open(['edge', 'lab'], encryption);
+    const { plugin, admin } = await fixture.open(['edge', 'lab'], encryption);
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
-    assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', pushed)).status, 200);
+    assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', registration)).status, 200);
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
     const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
     assert.deepEqual(
@@ -136,16 +136,16 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('recognizes a configured cluster that NetBox registers under another address', async () => {
-    const { plugin, admin } = await setting.open(['lab'], encryption);
-    const pushed = { ...setting.endpoint('lab', 1), domain: 'localhost' };
-    assert.equal((await plugin.call('POST', '/proxmox/endpoints', pushed)).status, 200);
+    const { plugin, admin } = await fixture.open(['lab'], encryption);
+    const registration = { ...fixture.endpoint('lab', 1), domain: 'localhost' };
+    assert.equal((await plugin.call('POST', '/proxmox/endpoints', registration)).status, 200);
     assert.deepEqual(await clustersOn(plugin, '1'), ['lab']);
     const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
     assert.deepEqual(
       fleet.clusters.map(({ key }) => key),
       ['lab'],
     );
-    assert.equal(setting.isStored(pushed.token_value), false);
+    assert.equal(fixture.isStored(registration.token_value), false);
   });
 
   it('keeps the endpoint ID that a previous backend stored in NetBox', async () => {
@@ -159,21 +159,21 @@ describe('the backend for the NetBox plugin', () => {
       ];
       return { status: 200, body: JSON.stringify({ count: 2, next: null, results: rows }) };
     };
-    const { plugin } = await setting.open(['lab', 'edge'], encryption);
+    const { plugin } = await fixture.open(['lab', 'edge'], encryption);
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
-    const made = await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
-    assert.equal((made.body as { id: number }).id, 5);
+    const created = await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
+    assert.equal((created.body as { id: number }).id, 5);
     await netbox.stop();
   });
 
   it('passes through the guests, nodes and storages of the selected cluster', async () => {
-    const { plugin } = await setting.open(['lab', 'edge'], encryption);
+    const { plugin } = await fixture.open(['lab', 'edge'], encryption);
     for (const [name, id] of [
       ['lab', 1],
       ['edge', 2],
     ] as const)
-      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint(name, id));
-    const lab = encodeURIComponent(setting.endpoint('lab', 1).name);
+      await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint(name, id));
+    const lab = encodeURIComponent(fixture.endpoint('lab', 1).name);
     const read = async (path: string): Promise<Record<string, unknown>> => {
       const { status, body } = await plugin.call('GET', path);
       assert.equal(status, 200, `${path}: ${JSON.stringify(body)}`);
@@ -202,8 +202,8 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('names the missing setting if it cannot store credentials', async () => {
-    const { plugin } = await setting.open(['edge']);
-    const cluster = await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
+    const { plugin } = await fixture.open(['edge']);
+    const cluster = await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
     assert.equal(cluster.status, 422);
     assert.match(
       (cluster.body as { message: string }).message,
@@ -223,24 +223,24 @@ describe('the backend for the NetBox plugin', () => {
   });
 
   it('stores the NetBox token encrypted and never returns it', async () => {
-    const { plugin } = await setting.open(['edge'], encryption);
+    const { plugin } = await fixture.open(['edge'], encryption);
     const token = `nbt_aaaabbbbcccc.${'s3cret'.repeat(7)}`;
-    const pushed = pushedNetBox('http://127.0.0.1:1', token);
-    const made = await plugin.call('POST', '/netbox/endpoint', pushed);
-    const { token: secret, token_key: _, ...shown } = { token_key: '', ...pushed };
-    assert.deepEqual(made, { status: 200, body: { ...shown, id: 1, enabled: true } });
-    assert.deepEqual((await plugin.call('GET', '/netbox/endpoint')).body, [made.body]);
-    assert.equal(setting.isStored(secret), false);
+    const registration = pushedNetBox('http://127.0.0.1:1', token);
+    const created = await plugin.call('POST', '/netbox/endpoint', registration);
+    const { token: secret, token_key: _, ...shown } = { token_key: '', ...registration };
+    assert.deepEqual(created, { status: 200, body: { ...shown, id: 1, enabled: true } });
+    assert.deepEqual((await plugin.call('GET', '/netbox/endpoint')).body, [created.body]);
+    assert.equal(fixture.isStored(secret), false);
   });
 
   it('returns 404 for a partial update of an unregistered NetBox', async () => {
-    const { plugin } = await setting.open(['lab'], encryption);
+    const { plugin } = await fixture.open(['lab'], encryption);
     assert.equal((await plugin.call('PUT', '/netbox/endpoint/1', { enabled: true })).status, 404);
   });
 
   it('rejects registrations from other keys', async () => {
-    const { admin } = await setting.open(['lab'], encryption);
-    assert.equal((await admin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1))).status, 403);
+    const { admin } = await fixture.open(['lab'], encryption);
+    assert.equal((await admin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1))).status, 403);
     assert.equal((await admin.call('GET', '/proxmox/endpoints')).status, 403);
   });
 });

@@ -26,7 +26,7 @@ import { configFor } from './harness.ts';
 const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
 const vms = '/virtualization/virtual-machines/';
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -43,10 +43,10 @@ describe('the sync command', () => {
     simulator = await startSimulator({ clusters: ['lab', 'edge'], calm: true });
     netbox = await startStandIn();
     config = join(folder, 'clusters.json');
-    const own = { url: netbox.url, tokenEnv: 'TEST_NETBOX_TOKEN' };
+    const netboxConfig = { url: netbox.url, tokenEnv: 'TEST_NETBOX_TOKEN' };
     writeFileSync(
       config,
-      JSON.stringify(configFor(simulator.clusters, { netbox: own, callDeadlineMs: 20_000 })),
+      JSON.stringify(configFor(simulator.clusters, { netbox: netboxConfig, callDeadlineMs: 20_000 })),
     );
   });
   after(async () => {
@@ -55,7 +55,7 @@ describe('the sync command', () => {
     rmSync(folder, { recursive: true });
   });
 
-  function sync(...args: readonly string[]): Promise<Ended> {
+  function sync(...args: readonly string[]): Promise<ProcessResult> {
     const child = spawn(process.execPath, [cli, 'sync', '--config', config, ...args], {
       env: { ...process.env, TEST_NETBOX_TOKEN: netbox.token },
     });
@@ -155,19 +155,19 @@ describe('the sync command', () => {
 
   it('creates and writes to a branch, and rejects a merged one', async () => {
     const branching = await startStandIn({ hasBranches: true });
-    const own = { url: branching.url, token: branching.token };
+    const netboxConfig = { url: branching.url, token: branching.token };
     const sent = () => branching.standIn?.requests ?? [];
     try {
-      const dry = await syncOnce(simulator.clusters, own, { branch: 'from-proxmox', isDryRun: true });
+      const dry = await syncOnce(simulator.clusters, netboxConfig, { branch: 'from-proxmox', isDryRun: true });
       assert.ok(dry.changes.length > 0);
       assert.deepEqual([...new Set(sent().map(({ method }) => method))], ['GET']);
-      const { failed, branch } = await syncOnce(simulator.clusters, own, { branch: 'from-proxmox' });
+      const { failed, branch } = await syncOnce(simulator.clusters, netboxConfig, { branch: 'from-proxmox' });
       assert.deepEqual([failed, branch], [[], 'from-proxmox']);
       const written = sent().filter(({ method, path }) => method !== 'GET' && !path.includes('/branches/'));
       assert.deepEqual([...new Set(written.map((request) => request.branch))], ['abcd1234']);
       Object.assign(branching.standIn?.tables.branches[0] ?? {}, { state: 'merged' });
       await assert.rejects(
-        syncOnce(simulator.clusters, own, { branch: 'from-proxmox' }),
+        syncOnce(simulator.clusters, netboxConfig, { branch: 'from-proxmox' }),
         messagePattern(netboxSyncMessages.branchClosed, { branch: 'from-proxmox', status: 'merged' }),
       );
       await assert.rejects(inProcess({ branch: 'x' }), messagePattern(netboxSyncMessages.branchingMissing));
@@ -181,8 +181,8 @@ describe('the sync command', () => {
     assert.equal((await sync('--dry-run', '--sweep', 'x')).code, 2);
     assert.throws(() => readSyncArguments(['--config', config, '--adopt', 'lab/101=web']), UsageError);
     const elsewhere = join(folder, 'elsewhere.json');
-    const own = { url: 'http://127.0.0.1:1', token: 'x' };
-    writeFileSync(elsewhere, JSON.stringify(configFor(simulator.clusters, { netbox: own })));
+    const netboxConfig = { url: 'http://127.0.0.1:1', token: 'x' };
+    writeFileSync(elsewhere, JSON.stringify(configFor(simulator.clusters, { netbox: netboxConfig })));
     const { code, stderr } = await sync('--config', elsewhere);
     assert.equal(code, 1);
     assert.match(

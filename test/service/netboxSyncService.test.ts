@@ -155,16 +155,16 @@ describe('a guest that an intent document changes', () => {
     });
     try {
       await switchOn(service);
-      const machine = async () =>
+      const vm = async () =>
         (await netbox.all(vms)).find(({ name }) => /^(scratch|renamed)$/.test(String(name)));
-      await eventually(machine, (row) => row !== undefined);
+      await eventually(vm, (row) => row !== undefined);
       const payload = { vmid: 150, node: 'pve1', name: 'renamed' };
       const { body, text } = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
         run_uuid: 'run-1',
         diffs: [{ op: 'update', kind: 'qemu', payload }],
       });
       assert.equal(body.overall, 'succeeded', text);
-      await eventually(machine, (row) => row?.name === 'renamed');
+      await eventually(vm, (row) => row?.name === 'renamed');
     } finally {
       await service.stop();
       await netbox.stop();

@@ -7,21 +7,21 @@ import type { Row } from '../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { BranchStandIn, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { type PluginCalls, type PluginReply, pushedNetBox } from '../support/plugin/pluginCalls.ts';
-import { adminKey, PluginSetting, pluginKey } from './pluginHarness.ts';
+import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 export const endpointsPath = '/plugins/proxbox/endpoints/proxmox/';
 
 /** The clusters `lab` and `edge`, which both have a VM 101, synced into a NetBox stand-in that has one open branch. */
-export class BranchSetting {
-  readonly setting: PluginSetting;
+export class BranchFixture {
+  readonly fixture: PluginFixture;
   readonly netbox: NetBoxUnderTest;
   readonly branch: BranchStandIn;
   readonly plugin: PluginCalls;
   readonly admin: PluginCalls;
   readonly endpoints: { readonly lab: number; readonly edge: number };
 
-  private constructor(parts: Pick<BranchSetting, 'setting' | 'netbox' | 'plugin' | 'admin' | 'endpoints'>) {
-    this.setting = parts.setting;
+  private constructor(parts: Pick<BranchFixture, 'fixture' | 'netbox' | 'plugin' | 'admin' | 'endpoints'>) {
+    this.fixture = parts.fixture;
     this.netbox = parts.netbox;
     this.plugin = parts.plugin;
     this.admin = parts.admin;
@@ -29,10 +29,10 @@ export class BranchSetting {
     this.branch = new BranchStandIn(parts.netbox);
   }
 
-  static async start(): Promise<BranchSetting> {
-    const setting = await PluginSetting.start();
+  static async start(): Promise<BranchFixture> {
+    const fixture = await PluginFixture.start();
     const netbox = await startStandIn({ hasPlugin: true });
-    const { plugin, admin } = await setting.open(['lab', 'edge'], {
+    const { plugin, admin } = await fixture.open(['lab', 'edge'], {
       netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' },
       apiKeys: [
         {
@@ -46,11 +46,11 @@ export class BranchSetting {
         { key: adminKey, label: 'ada', permissions: ['view', 'admin'] },
       ],
     });
-    const [lab = 0, edge = 0] = await registerClusters(netbox, setting.simulator.clusters);
+    const [lab = 0, edge = 0] = await registerClusters(netbox, fixture.simulator.clusters);
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', lab));
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', edge));
-    const started = new BranchSetting({ setting, netbox, plugin, admin, endpoints: { lab, edge } });
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', lab));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', edge));
+    const started = new BranchFixture({ fixture, netbox, plugin, admin, endpoints: { lab, edge } });
     await started.allowWrites({ lab: true, edge: true });
     await started.sync();
     return started;
@@ -79,7 +79,7 @@ export class BranchSetting {
   }
 
   guests(cluster: string) {
-    return this.setting.simulator.world.clusters.get(cluster)?.world.guests ?? assert.fail();
+    return this.fixture.simulator.world.clusters.get(cluster)?.world.guests ?? assert.fail();
   }
 
   config(cluster: string, vmid: number): Row {
@@ -111,7 +111,7 @@ export class BranchSetting {
   }
 
   async stop(): Promise<void> {
-    await this.setting.stop();
+    await this.fixture.stop();
     await this.netbox.stop();
   }
 }

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { eventually } from './harness.ts';
-import { BranchSetting, rejectionOf } from './pluginBranchHarness.ts';
+import { BranchFixture, rejectionOf } from './pluginBranchHarness.ts';
 
 describe('a NetBox branch that is applied to Proxmox', () => {
-  let world: BranchSetting;
+  let world: BranchFixture;
   let web: number;
   beforeEach(async () => {
-    world = await BranchSetting.start();
+    world = await BranchFixture.start();
     web = await world.vm('web-1');
   });
   afterEach(() => world.stop());

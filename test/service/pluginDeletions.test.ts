@@ -3,24 +3,24 @@ import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackend
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import type { PluginCalls, PluginReply } from '../support/plugin/pluginCalls.ts';
-import { adminKey, PluginSetting, pluginKey } from './pluginHarness.ts';
+import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 const guest = { vmid: 105, node: 'pve2', kind: 'qemu' };
 const tomsKey = 'the-key-of-tom-who-decides-on-deletions';
 
 describe('a deletion that was approved in NetBox', () => {
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   let plugin: PluginCalls;
   let admin: PluginCalls;
 
   beforeEach(async () => {
-    setting = await PluginSetting.start();
+    fixture = await PluginFixture.start();
   });
-  afterEach(() => setting.stop());
+  afterEach(() => fixture.stop());
 
   /** @param more permissions of the plugin's key in addition to requesting deletions */
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
-    ({ plugin, admin } = await setting.open(['lab', 'edge'], {
+    ({ plugin, admin } = await fixture.open(['lab', 'edge'], {
       apiKeys: [
         {
           key: pluginKey,
@@ -37,13 +37,13 @@ describe('a deletion that was approved in NetBox', () => {
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     assert.equal(switched.status, 200);
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 2));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 2));
   };
   const execute = (): Promise<PluginReply> =>
     plugin.call('POST', '/intent/deletion-requests/31/execute', guest);
-  const isThere = (): boolean =>
-    setting.simulator.world.clusters.get('lab')?.world.guests.has(guest.vmid) ?? assert.fail();
+  const guestExists = (): boolean =>
+    fixture.simulator.world.clusters.get('lab')?.world.guests.has(guest.vmid) ?? assert.fail();
 
   it('becomes one approval request, even if NetBox repeats it', async () => {
     await open();
@@ -58,21 +58,21 @@ describe('a deletion that was approved in NetBox', () => {
       [state, by, reason],
       ['pending', 'netbox', pluginBackendMessages.approvedInNetBox({ id: 31 })],
     );
-    assert.equal(isThere(), true);
+    assert.equal(guestExists(), true);
 
     plugin.key = tomsKey;
     assert.equal((await plugin.call('POST', `/intent/deletion-requests/${id}/approve`, guest)).status, 200);
     plugin.key = pluginKey;
     const done = await execute();
     assert.equal(done.status, 200, JSON.stringify(done.body));
-    assert.equal(isThere(), false);
+    assert.equal(guestExists(), false);
   });
 
   it("is executed immediately and journaled if NetBox's key is trusted", async () => {
     await open('authorize_deletion_request');
     const { status, body } = await execute();
     assert.equal(status, 200, JSON.stringify(body));
-    assert.equal(isThere(), false);
+    assert.equal(guestExists(), false);
     const journal = await admin.call('GET', '/audit?action=deletion_request_approve');
     const { entries } = journal.body as { entries: { actor: string }[] };
     assert.deepEqual(
@@ -91,6 +91,6 @@ describe('a deletion that was approved in NetBox', () => {
     );
     await admin.call('PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
     assert.equal((await execute()).status, 403);
-    assert.equal(isThere(), true);
+    assert.equal(guestExists(), true);
   });
 });

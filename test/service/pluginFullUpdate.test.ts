@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { settingsPath } from '../support/netbox/netboxFields.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { vmsPath } from '../support/plugin/branchStandIn.ts';
-import { BranchSetting, endpointsPath } from './pluginBranchHarness.ts';
+import { BranchFixture, endpointsPath } from './pluginBranchHarness.ts';
 
 describe('the full update that the standalone scheduler calls', () => {
-  let world: BranchSetting;
+  let world: BranchFixture;
   beforeEach(async () => {
-    world = await BranchSetting.start();
+    world = await BranchFixture.start();
   });
   afterEach(() => world.stop());
 

@@ -7,14 +7,14 @@ import { settingsPath } from '../support/netbox/netboxFields.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { hardwareOutputs } from '../support/plugin/hardwareOutputs.ts';
 import { type SshServer, startSshServer } from '../support/plugin/sshServer.ts';
-import { BranchSetting } from './pluginBranchHarness.ts';
+import { BranchFixture } from './pluginBranchHarness.ts';
 
 const devices = '/dcim/devices/';
 const interfaces = '/dcim/interfaces/';
 
 describe('hardware discovery over SSH', () => {
   let sshd: SshServer;
-  let world: BranchSetting;
+  let world: BranchFixture;
   /** SSH credentials by the name of their node. */
   let credentials: Record<string, Row>;
 
@@ -24,17 +24,17 @@ describe('hardware discovery over SSH', () => {
   after(() => sshd.stop());
 
   beforeEach(async () => {
-    world = await BranchSetting.start();
+    world = await BranchFixture.start();
     const { tables, interfere } = world.netbox.standIn ?? assert.fail();
     // Every device gets a loopback address, so that no other host is ever contacted.
     for (const [index, { id }] of tables.all(devices).entries()) {
-      const [card] = ['nic7', 'nic8', 'a;id'].map((name) =>
+      const [nic] = ['nic7', 'nic8', 'a;id'].map((name) =>
         tables.put(interfaces, { device: id, name, type: 'other' }),
       );
       const address = tables.put('/ipam/ip-addresses/', {
         address: `127.0.1.${index + 1}/8`,
         assigned_object_type: 'dcim.interface',
-        assigned_object_id: card,
+        assigned_object_id: nic,
       });
       Object.assign(tables.get('/ipam/ip-addresses/', address) ?? {}, { address: '127.0.0.1/8' });
       Object.assign(tables.get(devices, id) ?? {}, { primary_ip4: address });
@@ -118,7 +118,7 @@ describe('hardware discovery over SSH', () => {
     );
     const macs = async () =>
       (await world.netbox.all(interfaces)).flatMap(
-        (card) => (card.primary_mac_address as Row | null)?.mac_address ?? [],
+        (nic) => (nic.primary_mac_address as Row | null)?.mac_address ?? [],
       );
     assert.deepEqual(await macs(), []);
 

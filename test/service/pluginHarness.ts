@@ -28,7 +28,7 @@ export interface RunningBackend {
 }
 
 /** Simulated clusters and a store that successive aggregators share. */
-export class PluginSetting {
+export class PluginFixture {
   readonly simulator: Simulator;
   readonly folder = mkdtempSync(path.join(tmpdir(), 'netbox-plugin-'));
   readonly #running = new Set<RunningBackend>();
@@ -37,10 +37,10 @@ export class PluginSetting {
     this.simulator = simulator;
   }
 
-  static async start(clusters: readonly string[] = ['lab', 'edge']): Promise<PluginSetting> {
+  static async start(clusters: readonly string[] = ['lab', 'edge']): Promise<PluginFixture> {
     // A real node takes 3 seconds to reject a credential.
     const options = { calm: true, speed: 200, unauthorizedDelayMs: 0 };
-    return new PluginSetting(await startSimulator({ clusters, ...options }));
+    return new PluginFixture(await startSimulator({ clusters, ...options }));
   }
 
   /**
@@ -48,8 +48,8 @@ export class PluginSetting {
    *
    * @param known the names of the configured clusters
    */
-  async open(known: readonly string[], change: Partial<AggregatorConfigInput> = {}): Promise<RunningBackend> {
-    const clusters = this.simulator.clusters.filter(({ name }) => known.includes(name));
+  async open(configuredNames: readonly string[], change: Partial<AggregatorConfigInput> = {}): Promise<RunningBackend> {
+    const clusters = this.simulator.clusters.filter(({ name }) => configuredNames.includes(name));
     const config = configFor(clusters, {
       apiKeys: [
         { key: pluginKey, label: 'netbox', permissions: ['view', 'netbox_plugin'] },

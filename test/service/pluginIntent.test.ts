@@ -3,17 +3,17 @@ import { applyResultMessages } from '../../src/aggregator/changes/apply/applyRes
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
-import { adminKey, PluginSetting, pluginKey } from './pluginHarness.ts';
+import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 describe('a guest that is created and changed in NetBox', () => {
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   beforeEach(async () => {
-    setting = await PluginSetting.start();
+    fixture = await PluginFixture.start();
   });
-  afterEach(() => setting.stop());
+  afterEach(() => fixture.stop());
 
   it('gets disks of the size that NetBox shows, on the only cluster that has its node', async () => {
-    const { plugin, admin } = await setting.open(['lab', 'edge'], {
+    const { plugin, admin } = await fixture.open(['lab', 'edge'], {
       apiKeys: [
         {
           key: pluginKey,
@@ -29,13 +29,13 @@ describe('a guest that is created and changed in NetBox', () => {
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     // NetBox's endpoint IDs do not follow the configuration's order.
-    const pushed = [];
+    const registration = [];
     for (const [name, id] of [
       ['edge', 1],
       ['lab', 2],
     ] as const)
-      pushed.push((await plugin.call('POST', '/proxmox/endpoints', setting.endpoint(name, id))).body);
-    const { id: endpointId } = pushed[1] as { id: number };
+      registration.push((await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint(name, id))).body);
+    const { id: endpointId } = registration[1] as { id: number };
     const payload = {
       vmid: 170,
       name: 'web-7',
@@ -63,7 +63,7 @@ describe('a guest that is created and changed in NetBox', () => {
       const applied = await plugin.call('POST', `/intent/apply?endpoint_id=${endpointId}`, body);
       return applied.body as IntentRun;
     };
-    const config = () => setting.simulator.world.clusters.get('lab')?.world.guests.get(170)?.config;
+    const config = () => fixture.simulator.world.clusters.get('lab')?.world.guests.get(170)?.config;
 
     assert.equal((await apply('create', {})).results[0]?.status, 'succeeded');
     assert.match(config()?.get('scsi0') ?? '', /size=16G/);

@@ -8,7 +8,7 @@ import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import type { NetBoxStandIn } from '../support/netbox/netboxStandIn.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
-import { PluginSetting } from './pluginHarness.ts';
+import { PluginFixture } from './pluginHarness.ts';
 
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
@@ -17,26 +17,26 @@ const allStages = Object.keys(stagePaths) as StageName[];
 
 describe("a plugin job that appears in NetBox's job list", function () {
   this.timeout(90_000);
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let standIn: NetBoxStandIn;
   let plugin: PluginCalls;
   let ids: Record<string, number>;
 
   const start = async (names = ['lab', 'edge']): Promise<void> => {
-    setting = await PluginSetting.start(names);
+    fixture = await PluginFixture.start(names);
     netbox = await startStandIn({ hasPlugin: true });
     standIn = netbox.standIn ?? assert.fail();
-    ({ plugin } = await setting.open(names, { netboxPlugin }));
-    const { clusters } = setting.simulator;
+    ({ plugin } = await fixture.open(names, { netboxPlugin }));
+    const { clusters } = fixture.simulator;
     const numbers = await registerClusters(netbox, clusters);
     ids = Object.fromEntries(clusters.map(({ name }, index) => [name, numbers[index] ?? 0]));
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
     for (const [name, id] of Object.entries(ids))
-      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint(name, id));
+      await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint(name, id));
   };
   afterEach(async () => {
-    await setting.stop();
+    await fixture.stop();
     await netbox.stop();
   });
 
@@ -44,10 +44,10 @@ describe("a plugin job that appears in NetBox's job list", function () {
     plugin.stage(stagePaths[which], { proxmox_endpoint_ids: String(ids[name]), ...query });
   /** Runs a job and returns each stage's result, with keys such as `lab devices`. */
   const runJob = async (names = Object.keys(ids), stages = allStages): Promise<Map<string, StageEnd>> => {
-    const ends = new Map<string, StageEnd>();
+    const results = new Map<string, StageEnd>();
     for (const name of names)
-      for (const which of stages) ends.set(`${name} ${which}`, await stage(name, which));
-    return ends;
+      for (const which of stages) results.set(`${name} ${which}`, await stage(name, which));
+    return results;
   };
   const methodsOf = async (work: () => Promise<unknown>): Promise<string[]> => {
     const before = standIn.requests.length;
@@ -56,9 +56,9 @@ describe("a plugin job that appears in NetBox's job list", function () {
   };
   const clusterNames = async (): Promise<unknown[]> =>
     (await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort();
-  const leftToWrite = async (): Promise<string[]> => {
+  const pendingChanges = async (): Promise<string[]> => {
     const { url, token } = netbox;
-    const { changes } = await syncOnce(setting.simulator.clusters, { url, token }, { isDryRun: true });
+    const { changes } = await syncOnce(fixture.simulator.clusters, { url, token }, { isDryRun: true });
     return changes.map(({ kind, object }) => `${kind} ${object}`);
   };
 
@@ -67,7 +67,7 @@ describe("a plugin job that appears in NetBox's job list", function () {
     listJob(netbox);
     const first = await methodsOf(runJob);
     assert.ok(first.length <= 60, `${first.length} requests`);
-    assert.deepEqual(await leftToWrite(), []);
+    assert.deepEqual(await pendingChanges(), []);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
     standIn.tables.jobs.length = 0;
     listJob(netbox, { sync_types: ['storage'] });
@@ -87,11 +87,11 @@ describe("a plugin job that appears in NetBox's job list", function () {
       await runJob();
       const [firstName = '', lastName] = Object.keys(ids);
       first = firstName;
-      const machine = (await netbox.all(vms)).find((vm) =>
+      const vm = (await netbox.all(vms)).find((vm) =>
         JSON.stringify(vm.custom_fields).includes(`"${lastName}/`),
       );
-      changed = String(machine?.name);
-      await netbox.change(vms, Number(machine?.id), { vcpus: 99 });
+      changed = String(vm?.name);
+      await netbox.change(vms, Number(vm?.id), { vcpus: 99 });
     });
 
     it('is compared once and written', async () => {
@@ -128,20 +128,20 @@ describe("a plugin job that appears in NetBox's job list", function () {
     };
     const objects = (): number => [...standIn.tables.rows.values()].reduce((sum, rows) => sum + rows.size, 0);
     const before = objects();
-    const ends = await runJob(['edge', 'lab']);
+    const results = await runJob(['edge', 'lab']);
     assert.deepEqual(
-      [...ends.values()].filter(({ ok }) => !ok),
+      [...results.values()].filter(({ ok }) => !ok),
       [],
     );
-    const made = (end: StageEnd | undefined): number =>
+    const created = (end: StageEnd | undefined): number =>
       Number(messagePattern(stageStreamMessages.counts, { created: /(\d+)/ }).exec(end?.message ?? '')?.[1]);
     assert.equal(
-      [...ends.values()].reduce((sum, end) => sum + made(end), 0),
+      [...results.values()].reduce((sum, end) => sum + created(end), 0),
       objects() - before,
     );
-    assert.ok(made(ends.get('lab vm-disks')) > 0);
+    assert.ok(created(results.get('lab vm-disks')) > 0);
     assert.deepEqual(
-      [...ends].filter(([, { warnings }]) => /is not allowed here/.test(warnings.join())).map(([key]) => key),
+      [...results].filter(([, { warnings }]) => /is not allowed here/.test(warnings.join())).map(([key]) => key),
       ['lab virtual-machines'],
     );
   });
@@ -150,7 +150,7 @@ describe("a plugin job that appears in NetBox's job list", function () {
     await start();
     listJob(netbox);
     await runJob();
-    setting.simulator.world.clusters.get('lab')?.world.guests.delete(150);
+    fixture.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const warned = [...(await runJob(['edge', 'lab']))].filter(([, { warnings }]) => warnings.length > 0);
     assert.deepEqual(
       warned.map(([key]) => key),
@@ -167,7 +167,7 @@ describe("a plugin job that appears in NetBox's job list", function () {
 
   describe('with Delete orphan VMs', () => {
     const destroy = (vmid: number): unknown =>
-      setting.simulator.world.clusters.get('lab')?.world.guests.delete(vmid);
+      fixture.simulator.world.clusters.get('lab')?.world.guests.delete(vmid);
     /** Runs a job and returns its log. */
     const job = async (id: string, query = {}): Promise<string> => {
       const lines: string[] = [];
@@ -181,13 +181,13 @@ describe("a plugin job that appears in NetBox's job list", function () {
         .filter(({ status }) => /decommissioning/.test(JSON.stringify(status)))
         .map(({ name }) => name)
         .sort();
-    const turn = (isOn: boolean) => netbox.change('/plugins/proxbox/settings/', 1, { delete_orphans: isOn });
+    const setDeleteOrphans = (isOn: boolean) => netbox.change('/plugins/proxbox/settings/', 1, { delete_orphans: isOn });
 
     beforeEach(async () => {
       await start();
       listJob(netbox);
       await job('first');
-      await turn(true);
+      await setDeleteOrphans(true);
       destroy(150);
     });
 
@@ -207,7 +207,7 @@ describe("a plugin job that appears in NetBox's job list", function () {
       await job('a');
       await job('a');
       await job('b', { sync_mode_vm: 'disabled' });
-      await turn(false);
+      await setDeleteOrphans(false);
       assert.match(
         await job('c'),
         messagePattern(syncStageMessages.orphansFound, { command: /.*--sweep.*/ }),
@@ -281,8 +281,8 @@ describe("a plugin job that appears in NetBox's job list", function () {
     await start();
     listJob(netbox);
     await runJob();
-    const machine = Number((await netbox.named(vms, 'web-1')).id);
-    await netbox.change(vms, machine, { description: 'ours', vcpus: 99 });
+    const vm = Number((await netbox.named(vms, 'web-1')).id);
+    await netbox.change(vms, vm, { description: 'ours', vcpus: 99 });
     await netbox.change(endpoints, ids.lab ?? 0, { overwrite_vm_description: false });
     await stage('edge', 'devices');
     const { description, vcpus } = await netbox.named(vms, 'web-1');
@@ -302,17 +302,17 @@ describe("a plugin job that appears in NetBox's job list", function () {
   it('fails only for an unreadable cluster, and writes it on a retry', async () => {
     await start();
     listJob(netbox);
-    setting.simulator.faults.get('lab')?.set({ kind: '401' });
+    fixture.simulator.faults.get('lab')?.set({ kind: '401' });
     const unread = await stage('lab', 'devices');
     assert.deepEqual([unread.ok, await clusterNames()], [false, ['edge-01']]);
     assert.match(unread.message, messagePattern(syncStageMessages.clusterUnavailable, { cluster: 'lab' }));
-    setting.simulator.faults.get('lab')?.set({ kind: 'none' });
-    const ends = await runJob(['lab', 'edge']);
+    fixture.simulator.faults.get('lab')?.set({ kind: 'none' });
+    const results = await runJob(['lab', 'edge']);
     assert.match(
-      ends.get('edge virtual-machines')?.message ?? '',
+      results.get('edge virtual-machines')?.message ?? '',
       messagePattern(stageStreamMessages.counts, { created: /[1-9]\d*/ }),
     );
-    assert.deepEqual(await leftToWrite(), []);
+    assert.deepEqual(await pendingChanges(), []);
   });
 
   it('writes again when a failed stage is retried', async () => {
@@ -323,9 +323,9 @@ describe("a plugin job that appears in NetBox's job list", function () {
     await runJob(['lab'], ['devices', 'storage']);
     assert.equal((await stage('lab', 'virtual-machines')).ok, false);
     standIn.interfere = () => null;
-    const ends = await runJob(['lab'], allStages.slice(2));
+    const results = await runJob(['lab'], allStages.slice(2));
     assert.deepEqual(
-      [...ends.values()].filter(({ ok, warnings }) => !ok || warnings.length > 0),
+      [...results.values()].filter(({ ok, warnings }) => !ok || warnings.length > 0),
       [],
     );
     assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);

@@ -13,7 +13,7 @@ import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
 import { configFor } from './harness.ts';
-import { PluginSetting } from './pluginHarness.ts';
+import { PluginFixture } from './pluginHarness.ts';
 
 const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
@@ -22,34 +22,34 @@ const vms = '/virtualization/virtual-machines/';
 describe("the stages of the NetBox plugin's sync job", function () {
   // Two of these tests start the CLI.
   this.timeout(30_000);
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let plugin: PluginCalls;
 
   beforeEach(async () => {
-    setting = await PluginSetting.start();
+    fixture = await PluginFixture.start();
     netbox = await startStandIn();
-    ({ plugin } = await setting.open(['lab'], { netboxPlugin }));
+    ({ plugin } = await fixture.open(['lab'], { netboxPlugin }));
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 4));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 4));
   });
   afterEach(async () => {
-    await setting.stop();
+    await fixture.stop();
     await netbox.stop();
   });
 
   /** Runs all stages of a job for one endpoint, in order. */
   const runJob = async (query: Readonly<Record<string, string>> = {}): Promise<StageEnd[]> => {
-    const ends: StageEnd[] = [];
+    const results: StageEnd[] = [];
     for (const path of Object.values(stagePaths))
-      ends.push(await plugin.stage(path, { proxmox_endpoint_ids: '4', ...query }));
-    return ends;
+      results.push(await plugin.stage(path, { proxmox_endpoint_ids: '4', ...query }));
+    return results;
   };
   /** Runs the aggregator's command line over the same store. */
   const runCommand = async (args: readonly string[]): Promise<void> => {
-    const file = path.join(setting.folder, 'config.json');
-    const lab = setting.simulator.clusters.filter(({ name }) => name === 'lab');
-    const store = { sqlite: path.join(setting.folder, 'store.db') };
+    const file = path.join(fixture.folder, 'config.json');
+    const lab = fixture.simulator.clusters.filter(({ name }) => name === 'lab');
+    const store = { sqlite: path.join(fixture.folder, 'store.db') };
     writeFileSync(file, JSON.stringify(configFor(lab, { store, netboxPlugin, callDeadlineMs: 20_000 })));
     await promisify(execFile)(process.execPath, [cli, ...args, '--config', file]);
   };
@@ -61,8 +61,8 @@ describe("the stages of the NetBox plugin's sync job", function () {
       (await runJob()).filter(({ ok }) => !ok),
       [],
     );
-    const machine = await netbox.named(vms, 'web-1');
-    assert.ok(machine.primary_ip4, 'the primary address is set after the VM was created');
+    const vm = await netbox.named(vms, 'web-1');
+    assert.ok(vm.primary_ip4, 'the primary address is set after the VM was created');
     assert.equal((await netbox.all('/dcim/devices/')).length, 3);
     const requests = netbox.standIn?.requests.length ?? 0;
     assert.ok(requests <= 90, `${requests} requests`);
@@ -74,14 +74,14 @@ describe("the stages of the NetBox plugin's sync job", function () {
 
   it('write later changes, except for fields that an overwrite flag protects', async () => {
     await runJob();
-    const machine = await netbox.named(vms, 'web-1');
-    await netbox.change(vms, Number(machine.id), { description: 'ours' });
-    const guest = setting.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
+    const vm = await netbox.named(vms, 'web-1');
+    await netbox.change(vms, Number(vm.id), { description: 'ours' });
+    const guest = fixture.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
     guest.config.set('onboot', '0');
     guest.config.set('description', 'as Proxmox has it');
     await runJob({ overwrite_vm_description: 'false' });
     const { start_on_boot: start, description } = await netbox.named(vms, 'web-1');
-    assert.notDeepEqual(start, machine.start_on_boot);
+    assert.notDeepEqual(start, vm.start_on_boot);
     assert.equal(description, 'ours');
   });
 
@@ -108,7 +108,7 @@ describe("the stages of the NetBox plugin's sync job", function () {
   });
 
   it('let the sync command use a cluster and a NetBox that only the plugin registered', async () => {
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 5));
     await runCommand(['sync']);
     assert.deepEqual((await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort(), [
       'edge-01',
@@ -118,7 +118,7 @@ describe("the stages of the NetBox plugin's sync job", function () {
 
   it('report an orphaned VM with the command that marks it, without changing it', async () => {
     await runJob();
-    setting.simulator.world.clusters.get('lab')?.world.guests.delete(150);
+    fixture.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const [warning, ...others] = (await runJob()).flatMap(({ warnings }) => warnings);
     assert.deepEqual(others, []);
     const [, command = ''] =
@@ -165,7 +165,7 @@ describe("the stages of the NetBox plugin's sync job", function () {
     const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
     await netbox.put(vms, { name: 'web-2', cluster });
     assert.deepEqual(await sync('vm', 'node=pve1&type=qemu&vmid=102'), [502, undefined]);
-    setting.simulator.faults.get('lab')?.set({ kind: '401' });
+    fixture.simulator.faults.get('lab')?.set({ kind: '401' });
     assert.deepEqual(await sync('cluster', ''), [502, undefined]);
   });
 
@@ -182,12 +182,12 @@ describe("the stages of the NetBox plugin's sync job", function () {
   });
 
   it('fail with the reason if the cluster or NetBox is unavailable', async () => {
-    setting.simulator.faults.get('lab')?.set({ kind: '401' });
+    fixture.simulator.faults.get('lab')?.set({ kind: '401' });
     const unread = await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
     assert.equal(unread.ok, false);
     assert.match(unread.message, messagePattern(syncStageMessages.clusterUnavailable, { cluster: 'lab' }));
     assert.equal(writes(), 0);
-    setting.simulator.faults.get('lab')?.set({ kind: 'none' });
+    fixture.simulator.faults.get('lab')?.set({ kind: 'none' });
     await netbox.stop();
     const away = await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
     assert.equal(away.ok, false);
@@ -195,10 +195,10 @@ describe("the stages of the NetBox plugin's sync job", function () {
   });
 
   it('report an unavailable cluster and continue with the others', async () => {
-    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
+    await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 5));
     const both = { proxmox_endpoint_ids: '4,5' };
     for (const name of ['lab', 'edge']) {
-      setting.simulator.faults.get(name)?.set({ kind: '401' });
+      fixture.simulator.faults.get(name)?.set({ kind: '401' });
       const end = await plugin.stage(stagePaths.devices, both);
       assert.equal(end.ok, true, end.message);
       assert.match(end.message, messagePattern(stageStreamMessages.skippedClusters, { count: 1 }));
@@ -208,11 +208,11 @@ describe("the stages of the NetBox plugin's sync job", function () {
           cluster: name === 'lab' ? 'lab' : 'cluster-5',
         }),
       );
-      setting.simulator.faults.get(name)?.set({ kind: 'none' });
+      fixture.simulator.faults.get(name)?.set({ kind: 'none' });
     }
     const clusters = await netbox.all('/virtualization/clusters/');
     assert.deepEqual(clusters.map(({ name }) => name).sort(), ['edge-01', 'lab']);
-    for (const name of ['lab', 'edge']) setting.simulator.faults.get(name)?.set({ kind: '401' });
+    for (const name of ['lab', 'edge']) fixture.simulator.faults.get(name)?.set({ kind: '401' });
     assert.equal((await plugin.stage(stagePaths.devices, both)).ok, false, 'no cluster is available');
   });
 
@@ -239,7 +239,7 @@ describe("the stages of the NetBox plugin's sync job", function () {
 
   it('fail if the token cannot write any of their objects', async () => {
     await runJob();
-    const guest = setting.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
+    const guest = fixture.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
     guest.config.set('onboot', '0');
     assert.ok(netbox.standIn);
     netbox.standIn.interfere = ({ method }) =>
@@ -265,16 +265,16 @@ describe("the stages of the NetBox plugin's sync job", function () {
 describe("the stages of a sync job with the plugin's records", () => {
   it('leave nothing unwritten, including VLANs, tag colors and a removed NIC', async function () {
     this.timeout(60_000);
-    const setting = await PluginSetting.start(['prod']);
+    const fixture = await PluginFixture.start(['prod']);
     const netbox = await startStandIn({ hasPlugin: true });
     try {
-      const prod = setting.simulator.clusters.filter(({ name }) => name === 'prod');
+      const prod = fixture.simulator.clusters.filter(({ name }) => name === 'prod');
       await registerClusters(netbox, prod);
       await netbox.put('/extras/tags/', { name: 'web', slug: 'web' });
-      const { plugin } = await setting.open(['prod'], { netboxPlugin });
+      const { plugin } = await fixture.open(['prod'], { netboxPlugin });
       await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
-      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('prod', 4));
-      const leftByJob = async (): Promise<unknown[]> => {
+      await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('prod', 4));
+      const pendingAfterJob = async (): Promise<unknown[]> => {
         for (const path of Object.values(stagePaths)) await plugin.stage(path, { proxmox_endpoint_ids: '4' });
         const { changes } = await syncOnce(
           prod,
@@ -283,14 +283,14 @@ describe("the stages of a sync job with the plugin's records", () => {
         );
         return changes.map(({ kind, object }) => `${kind} ${object}`);
       };
-      assert.deepEqual(await leftByJob(), []);
+      assert.deepEqual(await pendingAfterJob(), []);
       const links = async (): Promise<number> =>
         (await netbox.all('/plugins/proxbox/guest-vm-interface-addresses/')).length;
       const before = await links();
-      setting.simulator.world.clusters.get('prod')?.world.guests.get(1001)?.config.delete('net0');
-      assert.deepEqual([await leftByJob(), await links()], [[], before - 1]);
+      fixture.simulator.world.clusters.get('prod')?.world.guests.get(1001)?.config.delete('net0');
+      assert.deepEqual([await pendingAfterJob(), await links()], [[], before - 1]);
     } finally {
-      await setting.stop();
+      await fixture.stop();
       await netbox.stop();
     }
   });

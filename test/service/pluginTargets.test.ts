@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { vmsPath } from '../support/plugin/branchStandIn.ts';
-import { BranchSetting, endpointsPath, rejectionOf } from './pluginBranchHarness.ts';
+import { BranchFixture, endpointsPath, rejectionOf } from './pluginBranchHarness.ts';
 
 describe('the target guest of a change from NetBox', () => {
-  let world: BranchSetting;
+  let world: BranchFixture;
   let web: number;
   let camera: number;
   beforeEach(async () => {
-    world = await BranchSetting.start();
+    world = await BranchFixture.start();
     [web, camera] = [await world.vm('web-1'), await world.vm('camera-nvr')];
   });
   afterEach(() => world.stop());
@@ -91,10 +91,10 @@ describe('the target guest of a change from NetBox', () => {
   });
 
   it('must be the only possible match if NetBox cannot be read', async () => {
-    const [twin, single] = [edit(web, 'twin'), edit(await world.vm('ci-runner-1'), 'single')];
+    const [lookalike, single] = [edit(web, 'twin'), edit(await world.vm('ci-runner-1'), 'single')];
     const before = both();
     world.branch.forbidden.add('/');
-    assert.deepEqual(rejectionOf(await world.send(twin)), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(lookalike)), [409, 'guest_ambiguous']);
     const button = await world.plugin.call(
       'POST',
       `/proxmox/qemu/101/stop?endpoint_id=${world.endpoints.edge}`,
@@ -104,7 +104,7 @@ describe('the target guest of a change from NetBox', () => {
     assert.match(String(world.config('lab', 110).description), /^single/);
     // With lab's guest gone, edge is the only cluster that has VMID 101.
     world.guests('lab').delete(101);
-    assert.deepEqual(rejectionOf(await world.send(twin)), [409, 'guest_ambiguous']);
+    assert.deepEqual(rejectionOf(await world.send(lookalike)), [409, 'guest_ambiguous']);
     assert.deepEqual(world.config('edge', 101), before[1]);
   });
 

@@ -9,31 +9,31 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { eventually } from './harness.ts';
-import { PluginSetting, type RunningBackend } from './pluginHarness.ts';
+import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
 
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
 describe('a NetBox that only its plugin has registered', () => {
-  let setting: PluginSetting;
+  let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let backend: RunningBackend;
 
   beforeEach(async () => {
-    setting = await PluginSetting.start();
+    fixture = await PluginFixture.start();
     netbox = await startStandIn({ hasPlugin: true });
     await netbox.put('/plugins/proxbox/endpoints/proxmox/', { name: 'lab' });
     choose({}, {});
-    backend = await setting.open(['lab'], { netboxPlugin });
+    backend = await fixture.open(['lab'], { netboxPlugin });
   });
   afterEach(async () => {
-    await setting.stop();
+    await fixture.stop();
     await netbox.stop();
   });
 
   /** Sets the plugin's global settings and those of the lab endpoint. */
   const choose = (general: object, own: object): void => {
-    const { ip_address: domain, port } = setting.endpoint('lab', 1);
+    const { ip_address: domain, port } = fixture.endpoint('lab', 1);
     const rows: Readonly<Record<string, object>> = {
       '/plugins/proxbox/settings/': general,
       '/plugins/proxbox/endpoints/proxmox/': { name: 'lab', domain, port, ...own },
@@ -64,7 +64,7 @@ describe('a NetBox that only its plugin has registered', () => {
 
   it('can be previewed, synced and linked, including the clusters that the plugin registered', async () => {
     await register();
-    await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
+    await backend.plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 5));
     const { changes } = (await backend.operator.call('GET', '/netbox/difference')).body as NetBoxReport;
     assert.deepEqual(
       changes.filter(({ kind }) => kind === 'cluster').map(({ object }) => object),
@@ -125,7 +125,7 @@ describe('a NetBox that only its plugin has registered', () => {
 
   it('reports the last write of a plugin job once the job has finished', async () => {
     await register();
-    await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
+    await backend.plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
     for (const path of Object.values(stagePaths)) {
       assert.equal((await state()).pluginWroteAtMs, null);
       await backend.plugin.stage(path, { proxmox_endpoint_ids: '1' });
@@ -171,7 +171,7 @@ describe('a NetBox that only its plugin has registered', () => {
   it('stays listed and explains the fix if its token cannot be decrypted', async () => {
     await register();
     await backend.stop();
-    backend = await setting.open(['lab'], {
+    backend = await fixture.open(['lab'], {
       netboxPlugin: { encryptionKey: 'another-key-in-the-configuration-000001' },
     });
     assert.equal((await state()).url, netbox.url);
@@ -193,7 +193,7 @@ describe('a NetBox that only its plugin has registered', () => {
     await register();
     await backend.stop();
     const url = 'http://127.0.0.1:1';
-    backend = await setting.open(['lab'], { netboxPlugin, netbox: { url, token: 'of-the-configuration' } });
+    backend = await fixture.open(['lab'], { netboxPlugin, netbox: { url, token: 'of-the-configuration' } });
     assert.equal((await state()).url, url);
   });
 });

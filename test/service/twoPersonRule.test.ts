@@ -6,7 +6,7 @@ import { type Permission, permissions } from '../../src/contract/intent/permissi
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import type { OptionChoice } from '../../src/contract/operate/optionChoices.ts';
-import { PluginSetting, type RunningBackend } from './pluginHarness.ts';
+import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
 
 const destroy = { vmid: 105, node: 'pve2', kind: 'qemu' };
 const rollback = { vmid: 103, node: 'pve1', kind: 'qemu', action: 'rollback', snapshot: 'nightly' };
@@ -22,11 +22,11 @@ const trustedPlugin: Permission[] = [
 
 describe('the two-person rule over HTTP', function () {
   this.timeout(120_000);
-  let setting: PluginSetting;
+  let setting: PluginFixture;
   let backend: RunningBackend;
 
   beforeEach(async () => {
-    setting = await PluginSetting.start(['lab']);
+    setting = await PluginFixture.start(['lab']);
   });
   afterEach(() => setting.stop());
 

@@ -1,5 +1,5 @@
 import type { IntentDiff } from '../../contract/intent/diff.ts';
-import { isOwnTag } from '../../netbox/sharedObjects.ts';
+import { isSyncTag } from '../../netbox/sharedObjects.ts';
 
 /** Translates the diffs that the NetBox plugin sends into the aggregator's own payload fields. */
 
@@ -20,7 +20,7 @@ export function asNetBoxMeans(diff: IntentDiff): IntentDiff {
   if (Array.isArray(tags))
     payload.tags = [...new Set(tags.map((tag) => (typeof tag === 'string' ? proxmoxTag(tag) : tag)))];
   if (diff.op === 'create' && Array.isArray(payload.tags))
-    payload.tags = payload.tags.filter((tag) => !(typeof tag === 'string' && isOwnTag(tag)));
+    payload.tags = payload.tags.filter((tag) => !(typeof tag === 'string' && isSyncTag(tag)));
   if (typeof total === 'number') {
     const totalMb = total < leastMb ? total * 1024 : total;
     const isMadeNew =

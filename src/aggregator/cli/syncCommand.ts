@@ -11,7 +11,7 @@ import type { ResolvedConfig } from '../config.ts';
 import { createReaders } from '../createReaders.ts';
 import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
 import { fleetAccess } from '../netbox/fleetAccess.ts';
-import { NetBoxRunFailure, type RunFleet, runNetBoxUpdate, SweepRejectedError } from '../netbox/netboxRun.ts';
+import { NetBoxRunError, type RunFleet, runNetBoxUpdate, SweepRejectedError } from '../netbox/netboxRun.ts';
 import { openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import { takeUpdateLock } from '../netbox/updateLock.ts';
@@ -57,7 +57,7 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
     if (error instanceof SweepRejectedError) throw new SyncFailure(error.message, exitCodes.usage);
     // The NetBox client could not be created, because its CA file is invalid.
     if (error instanceof HttpFailure) throw new SyncFailure(`NetBox: ${error.message}`, exitCodes.usage);
-    throw error instanceof NetBoxRunFailure ? new SyncFailure(error.message) : error;
+    throw error instanceof NetBoxRunError ? new SyncFailure(error.message) : error;
   } finally {
     deadline.dispose();
     opened.dispose();

@@ -94,7 +94,7 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Whether the address may be probed. A failing address is skipped during its backoff. */
-  get isDue(): boolean {
+  get shouldMark(): boolean {
     return this.#error === null || this.#nextProbeMs <= this.#clock.monotonicMs();
   }
 

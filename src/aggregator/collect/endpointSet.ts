@@ -144,7 +144,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     for (const address of this.#addresses) {
       if (address === preferred) continue;
       if (address.error === null) waitedFor.push(address.probe());
-      else if (address.isDue) void address.probe();
+      else if (address.shouldMark) void address.probe();
     }
     await Promise.all(waitedFor);
     if (preferredQuorate !== false || this.#preferred !== preferred) return;
@@ -327,7 +327,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     path: string | null,
     { isStillNeeded = () => true, onlyDue = path !== null }: ElectionRules,
   ): Promise<Address | null> {
-    const others = this.#addresses.filter((address) => address !== failed && (!onlyDue || address.isDue));
+    const others = this.#addresses.filter((address) => address !== failed && (!onlyDue || address.shouldMark));
     const elected = await new Promise<Address | null>((resolve) => {
       const probes = others.map(async (address) => {
         await address.probe();

@@ -41,7 +41,7 @@ export async function readBackupsOn(
         volume: volid,
         storage: name,
         vmid,
-        atS: ctime,
+        timeSeconds: ctime,
         sizeBytes: size,
         format,
         subtype,

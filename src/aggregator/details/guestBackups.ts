@@ -27,7 +27,7 @@ export async function readGuestBackups(
   const found = storages === null ? null : await readBackupsOn(storages, nodes, read, vmid);
   const own = found?.backups
     .filter((backup) => backup.vmid === vmid)
-    .map(({ storage, atS, sizeBytes, verification }) => ({ storage, takenS: atS, sizeBytes, verification }))
+    .map(({ storage, timeSeconds: atS, sizeBytes, verification }) => ({ storage, takenS: atS, sizeBytes, verification }))
     .sort((a, b) => (b.takenS ?? 0) - (a.takenS ?? 0));
   return {
     serverTimeMs: clock.now(),

@@ -1,8 +1,8 @@
-import { type Adopts, nameOfKey, newObject } from '../../netbox/match.ts';
+import { type AdoptionPredicate, nameOfKey, createNewMapping } from '../../netbox/match.ts';
 
 /** The user's decisions about objects that already exist in NetBox. */
 export interface Adoptions {
-  readonly adopts: Adopts;
+  readonly adopts: AdoptionPredicate;
   readonly mappings: Readonly<Record<string, number | string>>;
 }
 
@@ -14,7 +14,7 @@ export function parseAdoptions(values: readonly string[]): Adoptions {
   const names = new Set(values);
   const pairs = values.flatMap((value) => {
     const [, name, target] = /^(.+)=(\d+|new)$/.exec(value) ?? [];
-    return name === undefined ? [] : [[name, target === newObject ? target : Number(target)] as const];
+    return name === undefined ? [] : [[name, target === createNewMapping ? target : Number(target)] as const];
   });
   return {
     adopts: (key, isPrompted) => (isPrompted && names.has('all')) || names.has(nameOfKey(key)),

@@ -1,28 +1,28 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import type { Adopts } from '../../netbox/match.ts';
+import type { AdoptionPredicate } from '../../netbox/match.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
-import { withoutSwitchedOff } from '../../netbox/syncModes.ts';
-import { buildDesiredObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
+import { withoutDisabledModes } from '../../netbox/syncModes.ts';
+import { buildDesiredObjects, unreadReason } from '../../netbox/wantedObjects.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
 import { applyPluginRules } from './pluginRules.ts';
 import {
-  knowsGuests,
+  canFilterByGuest,
   readMatchCandidates,
   readClusters,
-  readDoomed,
+  readDeletionCascade,
   readFilters,
   readGuests,
   readMembers,
 } from './readNetBox.ts';
 import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { settled } from './settled.ts';
+import { allSettledOrThrow } from './settled.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
 
 /** The steps of a sync, in order. */
@@ -49,7 +49,7 @@ export interface FleetAccess {
 
 export interface ComparisonOptions {
   readonly client: NetBoxClient;
-  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices' | 'parsesMetadata'> &
+  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsSyncOptions' | 'parsesMetadata'> &
     Partial<Pick<ResolvedNetBox, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>>;
   /** Used only after NetBox has passed the version check. */
   readonly fleet: FleetAccess;
@@ -59,7 +59,7 @@ export interface ComparisonOptions {
    * records need a full comparison.
    */
   readonly changed: ReadonlySet<string> | null;
-  readonly adopts: Adopts;
+  readonly adopts: AdoptionPredicate;
   /** Whether to preview the deletion of all orphaned VMs completely, rather than only the marked ones. */
   readonly previewsAllOrphans?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
@@ -92,13 +92,13 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const release = await readRelease(client);
   // Both sides are slow and mostly independent, so they are read in parallel.
-  const [all, registered, tenants] = await settled([
+  const [all, registered, tenants] = await allSettledOrThrow([
     fleet.refresh(),
-    readPluginEndpoints(client, actual, config.readsPluginChoices === true),
+    readPluginEndpoints(client, actual, config.readsSyncOptions === true),
     readTenants(client, config.tenants ?? {}),
     readFilters(client, actual, changed !== null),
   ]);
-  const only = knowsGuests(actual) ? changed : null;
+  const only = canFilterByGuest(actual) ? changed : null;
   const records = only === null ? all : recordsOf(all, only);
   const { clusters } = records;
   const settings = {
@@ -113,7 +113,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     withRecords: changed === null,
   };
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>
-    isWhole(cluster) && typeof tenants.get(cluster.key) !== 'string';
+    isComplete(cluster) && typeof tenants.get(cluster.key) !== 'string';
   const matchOptions = {
     adopts: options.adopts,
     mappings: new Map(Object.entries(config.mappings ?? {})),
@@ -128,7 +128,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     onProgress({ step: 'netbox', done: 0, of: null });
     return buildDesiredObjects(source, settings);
   });
-  const [desired] = await settled([
+  const [desired] = await allSettledOrThrow([
     desiredPromise,
     only === null
       ? readMembers(client, buildDesiredObjects({ records, ...none }, settings), actual)
@@ -147,19 +147,19 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   await readMatchCandidates(client, desired, actual, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
-    const why = whyNotRead(cluster);
+    const why = unreadReason(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
   const draft = reconcile(desired, actual, matchOptions);
   const deletable = draft.orphans
     .filter(({ isMarked }) => isMarked || options.previewsAllOrphans === true)
     .map(({ id }) => id);
-  const plan = (await readDoomed(client, actual, draft, deletable))
+  const plan = (await readDeletionCascade(client, actual, draft, deletable))
     ? reconcile(desired, actual, matchOptions)
     : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
-    plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),
+    plan: withoutDisabledModes(plan, (key) => settings.endpoints?.get(key)?.syncOptions?.disabledModes ?? [], templates),
     unread,
     endpoints: settings.endpoints ?? new Map(),
     templates,
@@ -168,10 +168,10 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
 }
 
 /** Whether a cluster's guest list is complete and current. A cluster without quorum returns outdated data. */
-function isWhole(cluster: FleetRecords['clusters'][number]): boolean {
+function isComplete(cluster: FleetRecords['clusters'][number]): boolean {
   const { state } = cluster.quorum;
   return (
-    whyNotRead(cluster) === null &&
+    unreadReason(cluster) === null &&
     cluster.sections.resources.droppedRows === 0 &&
     (state === 'quorate' || state === 'standalone')
   );

@@ -5,7 +5,7 @@ import type { RunFleet } from './netboxRun.ts';
 import { readFleetSource } from './readFleetSource.ts';
 
 /** A cluster's key, and a way to read its API outside the regular polls. */
-interface AsideReader {
+interface OnDemandReader {
   readonly key: string;
   readonly endpoints: { getAside(path: string): Promise<unknown> };
 }
@@ -13,7 +13,7 @@ interface AsideReader {
 /** Returns cluster access that polls for each run. It polls a second time if a guest list missed the first poll. */
 export function fleetAccess(
   collector: Pick<FleetCollector, 'refresh' | 'snapshot'>,
-  readers: readonly AsideReader[],
+  readers: readonly OnDemandReader[],
   onProgress: (progress: SyncProgress) => void,
 ): RunFleet {
   const paths = readers.map(
@@ -24,12 +24,12 @@ export function fleetAccess(
     async refresh() {
       onProgress({ step: 'clusters', done: 0, of: null });
       await collector.refresh();
-      const isLate = collector
+      const isIncomplete = collector
         .snapshot()
         .clusters.some(
           ({ freshness, sections }) => freshness.error === null && sections.resources.state === 'never',
         );
-      if (isLate) await collector.refresh();
+      if (isIncomplete) await collector.refresh();
       return collector.snapshot();
     },
     readParts(records, withExtras) {

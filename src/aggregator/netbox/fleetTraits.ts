@@ -9,18 +9,18 @@ export class FleetSignatures {
   readonly #signatures = new Map<string, string>();
 
   /** Stores these records, and returns the keys (`vm:prod/105`) of those whose tracked values changed. */
-  take({ nodes, guests }: Pick<FleetRecords, 'nodes' | 'guests'>): string[] {
+  update({ nodes, guests }: Pick<FleetRecords, 'nodes' | 'guests'>): string[] {
     const changed: string[] = [];
-    const note = (id: string, subject: string, values: readonly unknown[]): void => {
+    const record = (id: string, subject: string, values: readonly unknown[]): void => {
       const text = JSON.stringify(values);
       if (this.#signatures.get(id) === text) return;
       this.#signatures.set(id, text);
       changed.push(subject);
     };
-    for (const node of nodes) note(node.id, subjectOfNode(node), [node.online, node.ip]);
+    for (const node of nodes) record(node.id, subjectOfNode(node), [node.online, node.ip]);
     for (const guest of guests) {
       const { name, node, status, tags, maxCpu, maxMemoryBytes, maxDiskBytes } = guest;
-      note(guest.id, subjectOfGuest(guest), [
+      record(guest.id, subjectOfGuest(guest), [
         ...[name, node, status, tags],
         ...[maxCpu, maxMemoryBytes, maxDiskBytes],
       ]);

@@ -5,10 +5,10 @@ import type { RunWithItems } from '../store/runRepository.ts';
 import type { NetBoxSyncService } from './netboxSyncService.ts';
 
 /** Notifies the sync service of the guests that a run changed, once the run has finished. */
-export function followRuns(intent: IntentService, syncService: NetBoxSyncService, logger: Logger): Disposable {
+export function syncAfterRuns(intent: IntentService, syncService: NetBoxSyncService, logger: Logger): Disposable {
   return intent.onDidChangeRun((uuid) => {
     intent.store.runs.find(uuid).then(
-      (found) => syncService.noteOwnChanges(found === null ? [] : changedGuests(found)),
+      (found) => syncService.recordOwnChanges(found === null ? [] : changedGuests(found)),
       (error: unknown) =>
         logger.warn('cannot read a finished run, so its guests are not synced to NetBox', { uuid, error }),
     );

@@ -27,12 +27,12 @@ export async function confirmOrphans(
  */
 export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
   if (orphans.length === 0) return null;
-  const shown = orphans.map(({ id, cluster, vmid, isMarked, deletion }) => [
+  const previewed = orphans.map(({ id, cluster, vmid, isMarked, deletion }) => [
     id,
     cluster,
     vmid,
     isMarked,
     ...(isMarked ? [deletion.deletes, deletion.keeps] : []),
   ]);
-  return createHash('sha256').update(JSON.stringify(shown)).digest('hex').slice(0, 8);
+  return createHash('sha256').update(JSON.stringify(previewed)).digest('hex').slice(0, 8);
 }

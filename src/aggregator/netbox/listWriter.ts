@@ -5,25 +5,25 @@ import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { formatRejection } from './refusalText.ts';
 
 /** The reason why an object in a batch was not written. */
-export interface ListFailure {
-  readonly why: string;
+export interface WriteFailure {
+  readonly message: string;
   /** True if the token lacks this permission for the whole kind. */
   readonly isForbidden?: boolean;
 }
 
 /** Maximum number of objects per request, based on measurements. */
-const listSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
+const maxBatchSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
 /**
  * Objects are split across concurrent requests while about this many remain per request. Batches are larger when
  * other kinds are written at the same time, because NetBox is already busy.
  */
-const aimedShares = { alone: 20, beside: 50 } as const;
+const targetBatchSizes = { alone: 20, beside: 50 } as const;
 
 /** A batch is one transaction, and proxies in front of NetBox end requests after 30 seconds. */
-const aimedDurationMs = 10_000;
+const targetDurationMs = 10_000;
 
-type Method = keyof typeof listSizes;
+type Method = keyof typeof maxBatchSizes;
 
 /** The request body for one object. */
 export type Body = Readonly<Record<string, unknown>>;
@@ -32,7 +32,7 @@ export type Body = Readonly<Record<string, unknown>>;
  * Writes objects in batches. NetBox accepts a batch completely or not at all, so rejected objects are identified and
  * the rest is sent again.
  */
-export class ListWriter {
+export class BatchWriter {
   readonly #client: NetBoxClient;
   readonly #clock: Clock;
   /** The highest observed time per object, by path. */
@@ -52,91 +52,91 @@ export class ListWriter {
     method: Method,
     path: string,
     objects: readonly Body[],
-    isAlone = true,
-  ): Promise<(number | ListFailure)[]> {
-    const outcome: (number | ListFailure)[] = [];
+    isExclusive = true,
+  ): Promise<(number | WriteFailure)[]> {
+    const outcome: (number | WriteFailure)[] = [];
     await forEachBounded(
-      this.#lists(method, path, objects, isAlone ? aimedShares.alone : aimedShares.beside),
-      this.#client.maxAtOnce,
+      this.#batches(method, path, objects, isExclusive ? targetBatchSizes.alone : targetBatchSizes.beside),
+      this.#client.maxConcurrency,
       async ({ start, list }) => {
         const startedMs = this.#clock.monotonicMs();
-        const answers = await this.#writeList(method, path, list);
+        const responses = await this.#writeBatch(method, path, list);
         const msPerObject = (this.#clock.monotonicMs() - startedMs) / list.length;
         this.#msPerObject.set(path, Math.max(msPerObject, this.#msPerObject.get(path) ?? 0));
-        for (const [index, answer] of answers.entries()) outcome[start + index] = answer;
+        for (const [index, response] of responses.entries()) outcome[start + index] = response;
       },
     );
     return outcome;
   }
 
   /** Yields batches lazily, so that each size reflects the latest measured speed. */
-  *#lists(method: Method, path: string, objects: readonly Body[], share: number) {
+  *#batches(method: Method, path: string, objects: readonly Body[], targetSize: number) {
     for (let start = 0; start < objects.length; ) {
-      const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length, share));
+      const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length, targetSize));
       yield { start, list };
       start += list.length;
     }
   }
 
-  #sizeOf(method: Method, path: string, count: number, share: number): number {
-    const lists = Math.min(this.#client.maxAtOnce, Math.max(1, Math.round(count / share)));
-    const inTime = Math.max(1, Math.floor(aimedDurationMs / (this.#msPerObject.get(path) ?? 1)));
-    return Math.min(listSizes[method], Math.ceil(count / lists), inTime);
+  #sizeOf(method: Method, path: string, count: number, targetSize: number): number {
+    const lists = Math.min(this.#client.maxConcurrency, Math.max(1, Math.round(count / targetSize)));
+    const maxForDuration = Math.max(1, Math.floor(targetDurationMs / (this.#msPerObject.get(path) ?? 1)));
+    return Math.min(maxBatchSizes[method], Math.ceil(count / lists), maxForDuration);
   }
 
-  async #writeList(
+  async #writeBatch(
     method: Method,
     path: string,
     objects: readonly Body[],
-  ): Promise<(number | ListFailure)[]> {
+  ): Promise<(number | WriteFailure)[]> {
     if (objects.length === 0) return [];
     try {
-      return answersFor(method, objects, await this.#client.send(method, path, objects));
+      return resultsFor(method, objects, await this.#client.send(method, path, objects));
     } catch (error) {
       if (!(error instanceof NetBoxRejectionError)) throw error;
       // Permissions apply to the whole kind, so retrying part of the batch is pointless.
       const isForbidden = error.status === 403;
       if (objects.length === 1 || isForbidden)
         return objects.map(() => ({ why: error.message, isForbidden }));
-      const named = rejectedObjects(error, objects);
-      return named.size === 0
-        ? this.#halve(method, path, objects)
-        : this.#without(named, method, path, objects);
+      const rejected = rejectedObjects(error, objects);
+      return rejected.size === 0
+        ? this.#bisect(method, path, objects)
+        : this.#retryWithout(rejected, method, path, objects);
     }
   }
 
   /** Sends the batch again without the rejected objects. */
-  async #without(
-    named: ReadonlyMap<number, string>,
+  async #retryWithout(
+    rejected: ReadonlyMap<number, string>,
     method: Method,
     path: string,
     objects: readonly Body[],
-  ): Promise<(number | ListFailure)[]> {
-    const rest = await this.#writeList(
+  ): Promise<(number | WriteFailure)[]> {
+    const rest = await this.#writeBatch(
       method,
       path,
-      objects.filter((_object, index) => !named.has(index)),
+      objects.filter((_object, index) => !rejected.has(index)),
     );
     return objects.map((_object, index) => {
-      const why = named.get(index);
-      return why === undefined ? (rest.shift() ?? { why: netboxSyncMessages.noResult() }) : { why };
+      const message = rejected.get(index);
+      return message === undefined ? (rest.shift() ?? { message: netboxSyncMessages.noResult() }) : { message };
     });
   }
 
   /** Splits a batch in half to find an object that NetBox rejected without identifying it. */
-  async #halve(method: Method, path: string, objects: readonly Body[]): Promise<(number | ListFailure)[]> {
+  async #bisect(method: Method, path: string, objects: readonly Body[]): Promise<(number | WriteFailure)[]> {
     const middle = Math.ceil(objects.length / 2);
     return [
-      ...(await this.#writeList(method, path, objects.slice(0, middle))),
-      ...(await this.#writeList(method, path, objects.slice(middle))),
+      ...(await this.#writeBatch(method, path, objects.slice(0, middle))),
+      ...(await this.#writeBatch(method, path, objects.slice(middle))),
     ];
   }
 }
 
 /** Extracts the IDs from a response. NetBox 4.6 silently skips objects that it cannot find in a bulk update. */
-function answersFor(method: Method, objects: readonly Body[], answer: unknown): (number | ListFailure)[] {
+function resultsFor(method: Method, objects: readonly Body[], response: unknown): (number | WriteFailure)[] {
   if (method === 'DELETE') return objects.map(({ id }) => Number(id));
-  const ids = (Array.isArray(answer) ? answer : []).flatMap((row) =>
+  const ids = (Array.isArray(response) ? response : []).flatMap((row) =>
     typeof row === 'object' && row !== null && typeof row.id === 'number' ? [row.id as number] : [],
   );
   if (method === 'POST')
@@ -163,8 +163,8 @@ function rejectedObjects({ status, body }: NetBoxRejectionError, objects: readon
   for (const entry of Array.isArray(errors) ? errors : []) {
     if (typeof entry !== 'object' || entry === null) continue;
     const { index, id, errors: reasons } = entry as Record<string, unknown>;
-    const place = typeof index === 'number' ? index : objects.findIndex((object) => object.id === id);
-    if (place >= 0 && place < objects.length) rejected.set(place, formatRejection(status, reasons));
+    const position = typeof index === 'number' ? index : objects.findIndex((object) => object.id === id);
+    if (position >= 0 && position < objects.length) rejected.set(position, formatRejection(status, reasons));
   }
   return rejected;
 }

@@ -38,7 +38,7 @@ export async function readLiveGuests(
 }
 
 /** Returns a guest record updated with its node's values. */
-export function asLive(guest: Guest, row: PveGuestRow | undefined): Guest {
+export function withLiveValues(guest: Guest, row: PveGuestRow | undefined): Guest {
   if (row === undefined) return guest;
   return {
     ...guest,

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { nameOfKey } from '../../netbox/match.ts';
-import { fieldOf, memoryOf, type ActualObject, textOf } from '../../netbox/present.ts';
+import { fieldOf, sourceInfoOf, type ActualObject, textOf } from '../../netbox/present.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import { atFirst, fact, isRef, type DesiredObject, type DesiredObjects } from '../../netbox/wanted.ts';
+import { onCreate, authoritative, isRef, type DesiredObject, type DesiredObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
@@ -59,9 +59,9 @@ export function applyPlacement(
   if (otherCluster === null && !isOtherDevice) return errors;
 
   desired.amend(vm.key, {
-    ...(otherCluster === null ? {} : { cluster: fact(otherCluster.id) }),
-    device: fact(device?.id ?? null),
-    site: site === null ? atFirst(impliedSite) : fact(site),
+    ...(otherCluster === null ? {} : { cluster: authoritative(otherCluster.id) }),
+    device: authoritative(device?.id ?? null),
+    site: site === null ? onCreate(impliedSite) : authoritative(site),
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
@@ -87,7 +87,7 @@ function requestedCluster(
   const cluster = context.clusters.get(id);
   if (cluster === undefined) errors.push(pluginRuleMessages.idNotFound({ field: 'cluster', id }));
   // The sync of that cluster would treat the VM as one of its own guests, or as a deleted one.
-  else if (memoryOf(cluster) !== null || isMatched(cluster, context))
+  else if (sourceInfoOf(cluster) !== null || isMatched(cluster, context))
     errors.push(pluginRuleMessages.clusterInUse({ cluster: textOf(cluster, 'name') }));
   else return cluster;
   return null;

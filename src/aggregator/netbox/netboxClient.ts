@@ -17,7 +17,7 @@ export interface NetBoxClientOptions {
   /** Timeout of one request. A batch of 100 objects can take NetBox many seconds. */
   readonly deadlineMs: number;
   /** Maximum number of concurrent requests. */
-  readonly maxAtOnce: number;
+  readonly maxConcurrency: number;
 }
 
 /** NetBox received a request and rejected it. */
@@ -42,7 +42,7 @@ const maxBodyBytes = 64 * 1_048_576;
 const idleMs = 1_000;
 
 /** Delay between the starts of writes. Connections that arrive together would all go to one NetBox worker. */
-const writesApartMs = 30;
+const writeSpacingMs = 30;
 
 type Query = readonly (readonly [name: string, value: string | number])[];
 
@@ -55,9 +55,9 @@ export class NetBoxClient implements Disposable {
   readonly #options: NetBoxClientOptions;
   readonly #base: string;
   readonly #waiting: (() => void)[] = [];
-  #underWay = 0;
+  #inFlight = 0;
   /** Resolves when the next write may begin. */
-  #mayWrite: Promise<unknown> = Promise.resolve();
+  #nextWriteSlot: Promise<unknown> = Promise.resolve();
   #branch: string | null = null;
   #apiVersion: string | null = null;
   /** The number of read and write requests sent so far. */
@@ -70,7 +70,7 @@ export class NetBoxClient implements Disposable {
     this.#http = new HttpConnection({
       origin: url.origin,
       trust: options.trust,
-      maxSockets: options.maxAtOnce,
+      maxSockets: options.maxConcurrency,
       maxBodyBytes,
       idleMs,
     });
@@ -82,8 +82,8 @@ export class NetBoxClient implements Disposable {
   }
 
   /** Maximum number of concurrent requests. */
-  get maxAtOnce(): number {
-    return this.#options.maxAtOnce;
+  get maxConcurrency(): number {
+    return this.#options.maxConcurrency;
   }
 
   /** The version in NetBox's response headers, such as `4.7`, or `null` if there was none so far. */
@@ -126,10 +126,10 @@ export class NetBoxClient implements Disposable {
     // are not listed here, and applies custom field defaults only if `custom_fields` is listed.
     const fields = new Set(['id', 'custom_fields', ...objects.flatMap((object) => Object.keys(object))]);
     const call = () => this.#call(method, `${path}?fields=${[...fields].join()}`, JSON.stringify(objects));
-    const turn = this.#mayWrite;
-    const answer = turn.then(call);
-    this.#mayWrite = turn.then(() => Promise.race([answer.catch(() => undefined), pause(writesApartMs)]));
-    return answer;
+    const slot = this.#nextWriteSlot;
+    const response = slot.then(call);
+    this.#nextWriteSlot = slot.then(() => Promise.race([response.catch(() => undefined), pause(writeSpacingMs)]));
+    return response;
   }
 
   /** Creates one object, for routes that do not accept batches. */
@@ -142,9 +142,9 @@ export class NetBoxClient implements Disposable {
   }
 
   async #call(method: RawRequest['method'], path: string, body?: string): Promise<unknown> {
-    while (this.#underWay >= this.#options.maxAtOnce)
+    while (this.#inFlight >= this.#options.maxConcurrency)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    this.#underWay += 1;
+    this.#inFlight += 1;
     if (method === 'GET') this.sent.reads += 1;
     else this.sent.writes += 1;
     try {
@@ -163,7 +163,7 @@ export class NetBoxClient implements Disposable {
       this.#apiVersion = reply.headers['api-version'] ?? this.#apiVersion;
       return this.#data(reply);
     } finally {
-      this.#underWay -= 1;
+      this.#inFlight -= 1;
       this.#waiting.shift()?.();
     }
   }
@@ -235,8 +235,8 @@ function idOf(row: unknown): number | null {
 /** Describes a redirect. The query string is omitted because it may contain secrets. */
 function redirectText(location: string | undefined): string {
   if (location === undefined) return netboxSyncMessages.redirected();
-  const [place = ''] = location.split('?', 1);
-  return netboxSyncMessages.redirectedTo({ target: plainText(redactText(place), 120) });
+  const [target = ''] = location.split('?', 1);
+  return netboxSyncMessages.redirectedTo({ target: plainText(redactText(target), 120) });
 }
 
 function quoted(title: string | null): string {

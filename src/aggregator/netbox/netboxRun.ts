@@ -53,7 +53,7 @@ export interface RunOptions {
 }
 
 /** NetBox could not be read or written. The message includes its address and the cause. */
-export class NetBoxRunFailure extends Error {}
+export class NetBoxRunError extends Error {}
 
 /** The orphaned VMs differ from those that the user reviewed. */
 export class SweepRejectedError extends Error {}
@@ -68,7 +68,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
   const startedMs = clock.monotonicMs();
   const { branch = null } = options.config;
   const { adopts, mappings } = parseAdoptions(request.adopt);
-  const comparison = await explained(client, '', async () => {
+  const comparison = await withNetBoxError(client, '', async () => {
     if (branch !== null) await useBranch(client, branch, { isDryRun: request.isDryRun, clock });
     return compareWithNetBox({
       client,
@@ -85,7 +85,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
   const run = randomBytes(4).toString('hex');
   const outcome = request.isDryRun
     ? null
-    : await explained(client, netboxSyncMessages.partiallyWritten(), () =>
+    : await withNetBoxError(client, netboxSyncMessages.partiallyWritten(), () =>
         writePlan(plan, client, {
           clock,
           message: `Proxbox run ${run}, started by ${request.startedBy}`,
@@ -118,7 +118,7 @@ function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan 
  * @param consequence a sentence to append to the error, or an empty string
  * @throws NetBoxRunFailure
  */
-export async function explained<T>(
+export async function withNetBoxError<T>(
   client: NetBoxClient,
   consequence: string,
   action: () => Promise<T>,
@@ -130,7 +130,7 @@ export async function explained<T>(
       error instanceof Error
         ? plainText(redactText(error.message), 400)
         : netboxSyncMessages.unexpectedError();
-    throw new NetBoxRunFailure(
+    throw new NetBoxRunError(
       joinSentences(
         netboxSyncMessages.runFailed({ endpoint: client.endpoint, cause: cause.replace(/\.$/, '') }),
         consequence,

@@ -6,10 +6,10 @@ import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState } from '../../contract/netboxRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { FleetCollector } from '../collector.ts';
-import { ChangeFollower, type FollowingRequest } from './changeFollower.ts';
+import { ChangeSyncTrigger, type TriggeredRequest } from './changeFollower.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
-import { explained, NetBoxRunFailure, type RunFleet, type RunRequest, runNetBoxUpdate } from './netboxRun.ts';
+import { withNetBoxError, NetBoxRunError, type RunFleet, type RunRequest, runNetBoxUpdate } from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
@@ -27,14 +27,14 @@ export interface NetBoxSyncServiceOptions {
 }
 
 /** Another sync of the same NetBox is running. */
-export class NetBoxBusy extends Error {}
+export class NetBoxBusyError extends Error {}
 
-const everything = { adopt: [], subjects: null, sweep: null } as const;
+const fullSync = { adopt: [], subjects: null, sweep: null } as const;
 
 /** Syncs a NetBox while the aggregator runs: on a schedule, after changes in Proxmox, and on request. */
 export class NetBoxSyncService implements Disposable {
   readonly #options: NetBoxSyncServiceOptions;
-  readonly #follower: ChangeFollower;
+  readonly #changeTrigger: ChangeSyncTrigger;
   /** The clients that are in use. */
   readonly #clients = new Set<NetBoxClient>();
   #comparison: Promise<NetBoxReport> | null = null;
@@ -48,7 +48,7 @@ export class NetBoxSyncService implements Disposable {
 
   constructor(options: NetBoxSyncServiceOptions) {
     this.#options = options;
-    this.#follower = new ChangeFollower({
+    this.#changeTrigger = new ChangeSyncTrigger({
       ...options,
       update: (request, isSnapshotFresh) => this.#tryUpdate(request, isSnapshotFresh),
     });
@@ -67,12 +67,12 @@ export class NetBoxSyncService implements Disposable {
   /** Starts the configured schedule and change triggers. */
   start(): void {
     this.#schedule();
-    if (this.#options.config.followChanges) this.#follower.start();
+    if (this.#options.config.followChanges) this.#changeTrigger.start();
   }
 
   /** Returns the changes that a sync would write now. Concurrent callers share one comparison. */
   compare(): Promise<NetBoxReport> {
-    this.#comparison ??= this.#run({ ...everything, isDryRun: true, startedBy: '' }, () => undefined).finally(
+    this.#comparison ??= this.#run({ ...fullSync, isDryRun: true, startedBy: '' }, () => undefined).finally(
       () => {
         this.#comparison = null;
       },
@@ -98,7 +98,7 @@ export class NetBoxSyncService implements Disposable {
   update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
     const lock = this.#running === null ? takeUpdateLock(config.url, clock) : null;
-    if (lock === null) throw new NetBoxBusy(netboxSyncMessages.busy());
+    if (lock === null) throw new NetBoxBusyError(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
     let comparedMs: number | null = null;
     this.#running = { step: 'clusters', done: 0, of: null };
@@ -125,21 +125,21 @@ export class NetBoxSyncService implements Disposable {
       )
       .finally(() => {
         this.#running = null;
-        this.#follower.noteComparison((comparedMs ?? clock.monotonicMs()) - startedMs);
+        this.#changeTrigger.recordComparison((comparedMs ?? clock.monotonicMs()) - startedMs);
         lock.dispose();
       });
   }
 
   /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed, if the configuration enables that. */
-  noteOwnChanges(subjects: readonly string[]): void {
-    this.#follower.noteOwnChanges(subjects);
+  recordOwnChanges(subjects: readonly string[]): void {
+    this.#changeTrigger.recordOwnChanges(subjects);
   }
 
   dispose(): void {
     this.#disposed = true;
     for (const client of this.#clients) client.dispose();
     this.#scheduled?.dispose();
-    this.#follower.dispose();
+    this.#changeTrigger.dispose();
   }
 
   #run(
@@ -157,7 +157,7 @@ export class NetBoxSyncService implements Disposable {
 
   #readObjects(): Promise<readonly NetBoxObject[]> {
     const { url } = this.#options.config;
-    return this.#withClient((client) => explained(client, '', () => readObjects(client, url)));
+    return this.#withClient((client) => withNetBoxError(client, '', () => readObjects(client, url)));
   }
 
   /** @throws NetBoxRunFailure also if NetBox's CA file is invalid */
@@ -167,7 +167,7 @@ export class NetBoxSyncService implements Disposable {
       client = this.#options.openClient();
     } catch (error) {
       throw error instanceof HttpFailure
-        ? new NetBoxRunFailure(netboxSyncMessages.connectionFailed({ cause: error.message }))
+        ? new NetBoxRunError(netboxSyncMessages.connectionFailed({ cause: error.message }))
         : error;
     }
     this.#clients.add(client);
@@ -191,12 +191,12 @@ export class NetBoxSyncService implements Disposable {
   }
 
   /** Starts a sync unless one is running, and returns whether it started. */
-  #tryUpdate(request: FollowingRequest, isSnapshotFresh = false): boolean {
+  #tryUpdate(request: TriggeredRequest, isSnapshotFresh = false): boolean {
     try {
-      void this.update({ ...everything, ...request }, isSnapshotFresh);
+      void this.update({ ...fullSync, ...request }, isSnapshotFresh);
       return true;
     } catch (error) {
-      if (!(error instanceof NetBoxBusy)) throw error;
+      if (!(error instanceof NetBoxBusyError)) throw error;
       return false;
     }
   }

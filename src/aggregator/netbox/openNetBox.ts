@@ -16,7 +16,7 @@ export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) =>
     token: config.token,
     trust: trustOf(config, readCaFile),
     deadlineMs: config.callDeadlineMs,
-    maxAtOnce: config.maxRequestsAtOnce,
+    maxConcurrency: config.maxRequestsAtOnce,
   });
 }
 
@@ -38,7 +38,7 @@ export interface NetBoxRelease {
 }
 
 /** The oldest NetBox version whose API the sync supports. */
-const oldest = [4, 5] as const;
+const minVersion = [4, 5] as const;
 
 /**
  * Returns NetBox's version from its response headers, or from `/status/` if a proxy removed the header.
@@ -48,11 +48,11 @@ const oldest = [4, 5] as const;
 export async function readRelease(client: NetBoxClient): Promise<NetBoxRelease> {
   const version = client.apiVersion ?? (await fetchVersion(client));
   const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10) || 0);
-  if (major < oldest[0] || (major === oldest[0] && minor < oldest[1]))
+  if (major < minVersion[0] || (major === minVersion[0] && minor < minVersion[1]))
     throw new Error(
       version === ''
-        ? netboxSyncMessages.versionUnknown({ minVersion: oldest.join('.') })
-        : netboxSyncMessages.versionTooOld({ version, minVersion: oldest.join('.') }),
+        ? netboxSyncMessages.versionUnknown({ minVersion: minVersion.join('.') })
+        : netboxSyncMessages.versionTooOld({ version, minVersion: minVersion.join('.') }),
     );
   return { version, hasVmTypes: major > 4 || minor >= 6 };
 }

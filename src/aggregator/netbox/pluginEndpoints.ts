@@ -5,10 +5,10 @@ import { fieldOf, isRecord, type ActualObjects, textOf } from '../../netbox/pres
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { choiceFields, choicesOf } from './pluginChoices.ts';
+import { syncOptionFields, syncOptionsOf } from './pluginChoices.ts';
 import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
 import { readRecords } from './readNetBox.ts';
-import { settled } from './settled.ts';
+import { allSettledOrThrow } from './settled.ts';
 
 /** A Proxmox endpoint in the netbox-proxbox plugin, with its addresses (`host:port`). */
 export interface RegisteredEndpoint extends PluginEndpoint {
@@ -16,7 +16,7 @@ export interface RegisteredEndpoint extends PluginEndpoint {
 }
 
 /** The token cannot view the plugin's overwrite flags and sync modes. */
-export class UnreadChoices extends Error {}
+export class SyncOptionsUnreadableError extends Error {}
 
 /**
  * Returns the plugin's Proxmox endpoints with their effective settings, or `null` if the plugin is not installed.
@@ -27,35 +27,35 @@ export class UnreadChoices extends Error {}
 export async function readPluginEndpoints(
   client: NetBoxClient,
   actual: ActualObjects,
-  withChoices: boolean,
+  withSyncOptions: boolean,
 ): Promise<RegisteredEndpoint[] | null> {
   const fields = [
-    ...new Set([...defaultFields, ...endpointFeatureFields, ...(withChoices ? choiceFields : [])]),
+    ...new Set([...defaultFields, ...endpointFeatureFields, ...(withSyncOptions ? syncOptionFields : [])]),
   ];
   const rows = await listEndpoints(client, fields);
   if (rows === null) return null;
-  if (rows.length === 0 && !withChoices) return [];
-  const [settings, nodes] = await settled([
+  if (rows.length === 0 && !withSyncOptions) return [];
+  const [settings, nodes] = await allSettledOrThrow([
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
     readRecords(client, actual, 'pluginNode'),
   ]);
   const isRejected = settings instanceof NetBoxRejectionError;
-  if (isRejected && withChoices)
-    throw new UnreadChoices(netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }));
-  const general = isRejected ? {} : settings;
+  if (isRejected && withSyncOptions)
+    throw new SyncOptionsUnreadableError(netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }));
+  const globalSettings = isRejected ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
-    deviceName: deviceNameIn(row, general) ?? (isRejected ? null : '{node}'),
-    roles: rolesIn(row, general),
+    deviceName: deviceNameIn(row, globalSettings) ?? (isRejected ? null : '{node}'),
+    roles: rolesIn(row, globalSettings),
     nodeRoles: new Map(
       nodes
         .filter((node) => fieldOf(node, 'endpoint') === row.id)
         .map((node) => [textOf(node, 'name'), rolesIn(node.row)]),
     ),
-    isSweepOn: general.delete_orphans === true,
-    features: featuresOf(row, general),
-    unreadSettings: isRejected ? settings.message : null,
-    ...(withChoices ? { choices: choicesOf(row, general) } : {}),
+    marksOrphans: globalSettings.delete_orphans === true,
+    features: featuresOf(row, globalSettings),
+    settingsError: isRejected ? settings.message : null,
+    ...(withSyncOptions ? { choices: syncOptionsOf(row, globalSettings) } : {}),
   }));
 }
 
@@ -98,25 +98,25 @@ export async function endpointsOfClusters(
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));
   };
-  const at = (places: readonly string[]): RegisteredEndpoint[] =>
+  const endpointsAt = (places: readonly string[]): RegisteredEndpoint[] =>
     registered.filter(({ addresses }) => addresses.some((address) => places.includes(address)));
   const urlsOf = ({ endpoints }: (typeof clusters)[number]): string[] =>
     endpoints.map(({ url }) => addressOf(url));
-  const byUrl = new Set(at(clusters.flatMap(urlsOf)));
+  const byUrl = new Set(endpointsAt(clusters.flatMap(urlsOf)));
   const distinct = new Set(clusters.filter(({ duplicateOf }) => duplicateOf === null).map(({ key }) => key));
   for (const cluster of clusters) {
     const { key, name } = cluster;
     // Identically configured sites can use the same private addresses.
-    const ofOthers = new Set(
+    const otherClusterIps = new Set(
       nodes.filter((node) => node.cluster !== key && distinct.has(node.cluster)).map(({ ip }) => ip),
     );
-    const ofNodes = nodes
-      .filter((node) => node.cluster === key && !ofOthers.has(node.ip))
+    const nodeAddresses = nodes
+      .filter((node) => node.cluster === key && !otherClusterIps.has(node.ip))
       .map(({ ip }) => `${ip}:8006`);
-    const named = at(urlsOf(cluster));
-    const there = named.length > 0 ? named : at(ofNodes).filter((endpoint) => !byUrl.has(endpoint));
-    const [one, other] = there.length > 0 ? there : await byName(name);
-    if (one !== undefined && other === undefined) found.set(key, one);
+    const byConfiguredUrl = endpointsAt(urlsOf(cluster));
+    const candidates = byConfiguredUrl.length > 0 ? byConfiguredUrl : endpointsAt(nodeAddresses).filter((endpoint) => !byUrl.has(endpoint));
+    const [first, other] = candidates.length > 0 ? candidates : await byName(name);
+    if (first !== undefined && other === undefined) found.set(key, first);
   }
   return found;
 }
@@ -124,10 +124,10 @@ export async function endpointsOfClusters(
 /** Returns no endpoints if the token cannot view them, so that the rest of the sync still works. */
 async function listEndpoints(
   client: NetBoxClient,
-  more: readonly string[],
+  extraFields: readonly string[],
 ): Promise<Readonly<Record<string, unknown>>[] | null> {
   try {
-    const fields = ['id,name,domain,ip_address,port,site,tenant', ...more].join();
+    const fields = ['id,name,domain,ip_address,port,site,tenant', ...extraFields].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRejectionError) return error.status === 404 ? null : [];

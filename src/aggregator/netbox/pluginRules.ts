@@ -4,7 +4,7 @@ import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
 import type { MatchOptions } from '../../netbox/match.ts';
 import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
-import { fieldOf, memoryOf, type ActualObject, type ActualObjects } from '../../netbox/present.ts';
+import { fieldOf, sourceInfoOf, type ActualObject, type ActualObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import type { DesiredObjects } from '../../netbox/wanted.ts';
@@ -17,7 +17,7 @@ import {
 } from './metadataPlacement.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
-import { readDevices, readRelocatedVms, tentative } from './readNetBox.ts';
+import { readDevices, readRelocatedVms, tentativeMatches } from './readNetBox.ts';
 import { assignTenants, type DesiredGuest } from './tenantRules.ts';
 
 export interface PluginRuleOptions {
@@ -51,7 +51,7 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
     desired.remark(null, pluginSettingMessages.label(), warning);
   const synced = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
-    synced.set(`${object.kind}:${memoryOf(object)?.id}`, object);
+    synced.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
   const idIn = (key: string, field: string): number | null => {
     const object = synced.get(key);
     const id = object === undefined ? null : fieldOf(object, field);
@@ -91,7 +91,7 @@ async function applyMetadata(
     return {
       guest,
       vm,
-      ...parseDescriptionMetadata(parts === undefined || 'unread' in parts ? null : parts.notes),
+      ...parseDescriptionMetadata(parts === undefined || 'readError' in parts ? null : parts.notes),
     };
   });
   // An unknown ID would make NetBox reject the whole VM.
@@ -109,7 +109,7 @@ async function applyMetadata(
   for (const { guest, vm, ids, errors } of blocks) {
     const overwrite = {
       ...settings.overwrite,
-      ...settings.endpoints?.get(guest.cluster)?.choices?.overwrite,
+      ...settings.endpoints?.get(guest.cluster)?.syncOptions?.overwrite,
     };
     const invalid = [...errors, ...(placement === null ? [] : applyPlacement(vm, ids, placement))];
     for (const [field, id] of ids) {
@@ -119,7 +119,7 @@ async function applyMetadata(
       else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
         const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
-        desired.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
+        desired.amend(vm.key, { [field]: { value: id, updatePolicy: upkeep, isAuthoritative: true } });
       }
     }
     if (invalid.length > 0)
@@ -147,7 +147,7 @@ async function readPlacementContext(
     new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
     desired,
-    subjects: tentative(desired, actual, matchOptions),
+    subjects: tentativeMatches(desired, actual, matchOptions),
     clusters: byId('cluster'),
     devices: byId('device'),
     siteIds: new Set(sites?.map(({ id }) => id)),

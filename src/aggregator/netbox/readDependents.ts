@@ -7,7 +7,7 @@ import { queryChunks } from './queryChunks.ts';
 type OwnerKind = 'vm' | 'vmInterface' | 'ipAddress';
 
 /** IDs of objects that may be deleted, by kind. */
-export type Doomed = Readonly<Record<OwnerKind, readonly number[]>>;
+export type DeletionCandidates = Readonly<Record<OwnerKind, readonly number[]>>;
 
 /**
  * Objects that NetBox deletes with their owner. `relation` is the prefix of the fields that hold the owner's type and
@@ -57,12 +57,12 @@ const dependentKinds: readonly {
 export async function readDependents(
   client: NetBoxClient,
   actual: ActualObjects,
-  doomed: Doomed,
+  candidates: DeletionCandidates,
 ): Promise<void> {
   await Promise.all(
     dependentKinds.map(async ({ path, noun, relation, owners }) => {
       const [type, id] = [`${relation}_type`, `${relation}_id`];
-      const ids = [...new Set(owners.flatMap((kind) => doomed[kind]))];
+      const ids = [...new Set(owners.flatMap((kind) => candidates[kind]))];
       try {
         const pages = await Promise.all(
           queryChunks(id, ids).map((chunk) =>
@@ -74,10 +74,10 @@ export async function readDependents(
           pages
             .flat()
             .filter(isRecord)
-            .map((one) => [one.id, one]),
+            .map((candidate) => [candidate.id, candidate]),
         ).values()) {
           const kind = owners.find(
-            (owner) => objectTypes[owner] === row[type] && doomed[owner].includes(Number(row[id])),
+            (owner) => objectTypes[owner] === row[type] && candidates[owner].includes(Number(row[id])),
           );
           if (kind !== undefined)
             actual.addDependent(
@@ -88,7 +88,7 @@ export async function readDependents(
         }
       } catch (error) {
         if (!(error instanceof NetBoxRejectionError)) throw error;
-        actual.unreadDependents.add(noun);
+        actual.unreadableDependents.add(noun);
       }
     }),
   );

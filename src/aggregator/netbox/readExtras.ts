@@ -28,10 +28,10 @@ export async function readExtras(
     read('/cluster/replication', readReplications),
     read('/cluster/backup', readBackupJobs),
   ]);
-  const own = nodes.filter(({ cluster }) => cluster === key);
+  const clusterNodes = nodes.filter(({ cluster }) => cluster === key);
   return {
     storages: storages?.map(toStorage) ?? null,
-    ...(storages === null ? { backups: [], hasAllBackups: false } : await readBackupsOn(storages, own, read)),
+    ...(storages === null ? { backups: [], hasAllBackups: false } : await readBackupsOn(storages, clusterNodes, read)),
     tasks:
       tasks?.flatMap(({ upid, node, type, id, user, starttime, endtime, status }) =>
         endtime === null || !/^\d+$/.test(id ?? '')

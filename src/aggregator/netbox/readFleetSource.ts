@@ -3,13 +3,13 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, Unread } from '../../netbox/source.ts';
-import { whyNotRead } from '../../netbox/wantedObjects.ts';
+import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, ReadFailure } from '../../netbox/source.ts';
+import { unreadReason } from '../../netbox/wantedObjects.ts';
 import { type ConfiguredParts, configuredParts, nodeInterfaces } from '../../pve/guestParts.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { readGuestInside, readHostName } from '../details/guestInside.ts';
-import { asLive, type LiveGuests, readLiveGuests } from './liveGuests.ts';
+import { withLiveValues, type LiveGuests, readLiveGuests } from './liveGuests.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
 
@@ -28,44 +28,44 @@ export async function readFleetSource(
   onRead: () => void,
   withExtras = false,
 ): Promise<FleetSource> {
-  const guests = new Map<string, GuestParts | Unread>();
-  const nodes = new Map<string, readonly NodeInterface[] | Unread>();
+  const guests = new Map<string, GuestParts | ReadFailure>();
+  const nodes = new Map<string, readonly NodeInterface[] | ReadFailure>();
   const extras = new Map<string, ClusterExtras>();
   const tagColors = new Map<string, ReadonlyMap<string, string>>();
   const current = new Map<string, Guest>();
   await Promise.all(
     clusters.map(async ({ key, get }) => {
       const cluster = records.clusters.find((record) => record.key === key);
-      if (cluster === undefined || whyNotRead(cluster) !== null) return;
+      if (cluster === undefined || unreadReason(cluster) !== null) return;
       const ownNodes = records.nodes.filter((node) => node.cluster === key);
-      const off = new Set(ownNodes.filter(({ online }) => online === false).map(({ name }) => name));
-      const on = ownNodes.filter(({ online }) => online === true);
+      const offlineNodes = new Set(ownNodes.filter(({ online }) => online === false).map(({ name }) => name));
+      const onlineNodes = ownNodes.filter(({ online }) => online === true);
       const recorded = records.guests.filter((guest) => guest.cluster === key);
       const live = new Map<string | null, LiveGuests | null>();
-      await forEachBounded(on, inFlightLimit, async ({ name }) => {
+      await forEachBounded(onlineNodes, inFlightLimit, async ({ name }) => {
         live.set(name, await readLiveGuests(name, recorded, get));
       });
-      const ownGuests = recorded.map((guest) => asLive(guest, live.get(guest.node)?.get(guest.vmid)));
+      const ownGuests = recorded.map((guest) => withLiveValues(guest, live.get(guest.node)?.get(guest.vmid)));
       for (const guest of ownGuests) current.set(guest.id, guest);
-      const works = [
-        ...on.map((node) => async () => {
+      const tasks = [
+        ...onlineNodes.map((node) => async () => {
           nodes.set(node.id, await readNode(node.name, get));
         }),
         ...ownGuests
           .filter(({ kind, node }) => kind !== 'unknown' && node !== null)
           .map((guest) => async () => {
             // Each request to an offline node takes Proxmox several seconds.
-            const isOff = off.has(guest.node ?? '');
+            const isOffline = offlineNodes.has(guest.node ?? '');
             guests.set(
               guest.id,
-              isOff
-                ? { unread: netboxSyncMessages.nodeOffline({ node: String(guest.node) }) }
+              isOffline
+                ? { readError: netboxSyncMessages.nodeOffline({ node: String(guest.node) }) }
                 : await readGuest(guest, get, withExtras),
             );
             onRead();
           }),
       ];
-      await forEachBounded(works, inFlightLimit, (work) => work());
+      await forEachBounded(tasks, inFlightLimit, (work) => work());
       if (ownGuests.some(({ tags }) => tags.length > 0))
         tagColors.set(key, parseTagColors(await get('/cluster/options').catch(() => null)));
       if (withExtras) extras.set(key, await readExtras({ key, get }, records));
@@ -75,12 +75,12 @@ export async function readFleetSource(
   return { records: { ...records, guests: latest }, guests, nodes, extras, tagColors };
 }
 
-async function readNode(name: string, get: ClusterPaths['get']): Promise<readonly NodeInterface[] | Unread> {
+async function readNode(name: string, get: ClusterPaths['get']): Promise<readonly NodeInterface[] | ReadFailure> {
   try {
     const interfaces = nodeInterfaces(await get(`/nodes/${encodeURIComponent(name)}/network`));
-    return interfaces ?? { unread: netboxSyncMessages.unexpectedResponse() };
+    return interfaces ?? { readError: netboxSyncMessages.unexpectedResponse() };
   } catch (error) {
-    return { unread: reasonOf(error) };
+    return { readError: reasonOf(error) };
   }
 }
 
@@ -88,22 +88,22 @@ async function readGuest(
   guest: Guest,
   get: ClusterPaths['get'],
   withSnapshots: boolean,
-): Promise<GuestParts | Unread> {
+): Promise<GuestParts | ReadFailure> {
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
   const path = `/nodes/${encodeURIComponent(guest.node ?? '')}/${kind}/${guest.vmid}`;
   let configured: ConfiguredParts | null;
   try {
     configured = configuredParts(kind, await get(`${path}/config?current=1`));
   } catch (error) {
-    return { unread: reasonOf(error) };
+    return { readError: reasonOf(error) };
   }
-  if (configured === null) return { unread: netboxSyncMessages.unexpectedConfig() };
-  const inside = await readGuestInside(kind, path, configured, guest.status === 'running', get);
+  if (configured === null) return { readError: netboxSyncMessages.unexpectedConfig() };
+  const agentData = await readGuestInside(kind, path, configured, guest.status === 'running', get);
   return {
     ...configured,
-    hostName: await readHostName(path, configured, inside, get),
-    nics: inside.nics,
-    inside: kind === 'qemu' ? inside.reported : null,
+    hostName: await readHostName(path, configured, agentData, get),
+    nics: agentData.nics,
+    agentInterfaces: kind === 'qemu' ? agentData.reported : null,
     snapshots: withSnapshots ? await readGuestSnapshots(path, get) : null,
   };
 }

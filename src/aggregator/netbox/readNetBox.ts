@@ -1,28 +1,28 @@
 import { hostOf } from '../../netbox/addressObjects.ts';
 import { shortName } from '../../netbox/hostNames.ts';
-import { type NotedKind, notedKinds } from '../../netbox/identities.ts';
+import { type TrackedKind, trackedKinds } from '../../netbox/identities.ts';
 import { vidsToQuery } from '../../netbox/interfaceVlans.ts';
-import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
+import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { addressesByInterface } from '../../netbox/leftovers.ts';
 import { namesOf } from '../../netbox/likelyMatches.ts';
 import {
   addressesToQuery,
   clusterIds,
-  hintedIds,
+  inferredOwnerIds,
   linkedIds,
   matchedIds,
-  namesNewThings,
+  needsReferenceLists,
   ownersOfUnreadParts,
   recordKindsToQuery,
   unidentified,
-  unnoted,
+  untracked,
 } from '../../netbox/lookups.ts';
-import { type MatchOptions, newObject } from '../../netbox/match.ts';
-import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
+import { type MatchOptions, createNewMapping } from '../../netbox/match.ts';
+import { isListNeeded, collectNestedObjects } from '../../netbox/nestedObjects.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
-import { fieldOf, memoryOf, type ActualObject, ActualObjects, textOf } from '../../netbox/present.ts';
+import { fieldOf, sourceInfoOf, type ActualObject, ActualObjects, textOf } from '../../netbox/present.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
-import { syncTagSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
+import { syncTagSlug, sourceInfoField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import type { DesiredObject, DesiredObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
@@ -47,7 +47,7 @@ class ObjectReader {
   }
 
   async all(kind: NetBoxKind, filter: Filter = []): Promise<void> {
-    const { path, reads } = kindFacts[kind];
+    const { path, readFields: reads } = kindDefinitions[kind];
     try {
       this.#actual.add(
         kind,
@@ -55,32 +55,32 @@ class ObjectReader {
       );
     } catch (error) {
       if (!(error instanceof NetBoxRejectionError)) throw error;
-      const why = netboxSyncMessages.listFailed({ reason: error.message });
+      const reason = netboxSyncMessages.listFailed({ reason: error.message });
       if (isEssential(kind))
         throw new Error(
-          netboxSyncMessages.requiredListFailed({ kind: kindFacts[kind].noun, reason: error.message }),
+          netboxSyncMessages.requiredListFailed({ kind: kindDefinitions[kind].noun, reason: error.message }),
         );
-      this.#actual.unread.set(kind, why);
+      this.#actual.readErrors.set(kind, reason);
     }
   }
 
   /** Reads the objects that match any of the values, splitting long queries. */
-  async any(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
+  async byValues(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
     await Promise.all(queryChunks(filter, values).map((chunk) => this.all(kind, chunk)));
   }
 
   /** Reads objects by ID, unless they were read already. */
   async byId(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
-    const unread = ids.filter((id) => this.#actual.get(kind, id) === undefined);
-    await this.any(kind, 'id', unread);
-    this.#actual.noteRequested(kind, unread);
+    const missingIds = ids.filter((id) => this.#actual.get(kind, id) === undefined);
+    await this.byValues(kind, 'id', missingIds);
+    this.#actual.recordRequested(kind, missingIds);
   }
 
   /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
   async parts(owners: Parameters<typeof ownersOfUnreadParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
-        this.any(
+        this.byValues(
           kind,
           kind === 'deviceInterface' ? 'device_id' : 'virtual_machine_id',
           ownersOfUnreadParts(kind, owners, this.#actual),
@@ -96,7 +96,7 @@ class ObjectReader {
       hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
       hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
     ]);
-    if (hosts.length === 0 || (this.#actual.all('vrf').length === 0 && !this.#actual.unread.has('vrf')))
+    if (hosts.length === 0 || (this.#actual.all('vrf').length === 0 && !this.#actual.readErrors.has('vrf')))
       return;
     // The filter takes one address.
     if (hosts.length > maxSingleLookups) await this.all('prefix');
@@ -115,13 +115,13 @@ class ObjectReader {
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
   async vlans(desired: DesiredObjects, subjects: SubjectMatching): Promise<void> {
     const actual = this.#actual;
-    await this.any('vlan', 'vid', vidsToQuery(desired, actual, subjects));
+    await this.byValues('vlan', 'vid', vidsToQuery(desired, actual, subjects));
     const groups = actual
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
       .filter((group) => typeof group === 'number');
     await Promise.all([
-      this.any('vlanGroup', 'id', [...new Set(groups)]),
+      this.byValues('vlanGroup', 'id', [...new Set(groups)]),
       groups.length === 0 || actual.wasRequested('site') ? null : this.all('site'),
     ]);
   }
@@ -137,7 +137,7 @@ class ObjectReader {
         .filter(({ fields }) => !found.has(fields.upid?.value))
         .map(({ fields }) => fields[field]?.value)
         .filter((value) => typeof value === 'string');
-      await this.any('task', field, [...new Set(values)]);
+      await this.byValues('task', field, [...new Set(values)]);
     }
   }
 }
@@ -156,7 +156,7 @@ export async function readRecords(
 export async function readClusters(client: NetBoxClient): Promise<ActualObjects> {
   const actual = new ActualObjects();
   await new ObjectReader(client, actual).all('cluster');
-  takeNestedObjects(actual);
+  collectNestedObjects(actual);
   return actual;
 }
 
@@ -195,18 +195,18 @@ export async function readMembers(
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
-  if (desired.ofKind('pluginCluster').length > 0 && unnoted('cluster', desired, actual).length > 0)
+  if (desired.ofKind('pluginCluster').length > 0 && untracked('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
   const marked = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
-    read.any('vmInterface', 'cluster_id', clusters),
-    read.any('vm', 'cluster_id', clusters),
-    read.any('ipAddress', 'tag', marked),
-    read.any('disk', 'tag', marked),
-    read.any('device', 'cluster_id', clusters),
-    read.any('deviceInterface', 'tag', marked),
+    read.byValues('vmInterface', 'cluster_id', clusters),
+    read.byValues('vm', 'cluster_id', clusters),
+    read.byValues('ipAddress', 'tag', marked),
+    read.byValues('disk', 'tag', marked),
+    read.byValues('device', 'cluster_id', clusters),
+    read.byValues('deviceInterface', 'tag', marked),
     read.records(desired),
   ]);
 }
@@ -215,7 +215,7 @@ export async function readMembers(
 export async function readRelocatedVms(client: NetBoxClient, actual: ActualObjects): Promise<void> {
   if (!isSyncTagKnown(actual)) return;
   const read = new ObjectReader(client, actual);
-  const ids = actual.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
+  const ids = actual.all('cluster').flatMap((cluster) => (sourceInfoOf(cluster) === null ? cluster.id : []));
   await Promise.all(
     queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', syncTagSlug], ...chunk])),
   );
@@ -231,9 +231,9 @@ export function readDevices(
 }
 
 /** Whether NetBox has the custom fields that are needed to query single guests. */
-export function knowsGuests(actual: ActualObjects): boolean {
+export function canFilterByGuest(actual: ActualObjects): boolean {
   const names = actual.all('customField').map((field) => textOf(field, 'name'));
-  return names.includes(memoryField) && names.includes(vmidField);
+  return names.includes(sourceInfoField) && names.includes(vmidField);
 }
 
 /**
@@ -250,24 +250,24 @@ export async function readGuests(
   options: MatchOptions,
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
-  const matched = (kind: NotedKind): number[] =>
-    matchedIds(kind, desired, tentative(desired, actual, options));
+  const matched = (kind: TrackedKind): number[] =>
+    matchedIds(kind, desired, tentativeMatches(desired, actual, options));
   const clusters = matched('cluster');
   const guests = desired.ofKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
-    read.any('device', 'cluster_id', clusters),
-    read.any('vm', `cf_${vmidField}`, vmids),
-    read.any('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
+    read.byValues('device', 'cluster_id', clusters),
+    read.byValues('vm', `cf_${vmidField}`, vmids),
+    read.byValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (unnoted('vm', desired, actual).length > 0) await read.any('vm', 'cluster_id', clusters);
-  const machines = matched('vm');
+  if (untracked('vm', desired, actual).length > 0) await read.byValues('vm', 'cluster_id', clusters);
+  const vmIds = matched('vm');
   await Promise.all([
-    read.any('vmInterface', 'virtual_machine_id', machines),
-    read.any('ipAddress', 'virtual_machine_id', machines),
-    read.any('disk', 'virtual_machine_id', machines),
-    read.any('guestAddress', 'virtual_machine', hasRecords ? machines : []),
-    read.any('deviceInterface', 'device_id', matched('device')),
+    read.byValues('vmInterface', 'virtual_machine_id', vmIds),
+    read.byValues('ipAddress', 'virtual_machine_id', vmIds),
+    read.byValues('disk', 'virtual_machine_id', vmIds),
+    read.byValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
+    read.byValues('deviceInterface', 'device_id', matched('device')),
   ]);
 }
 
@@ -275,7 +275,7 @@ export async function readGuests(
  * Matches the objects read so far as if every question were answered with yes, so that adoption previews are
  * complete.
  */
-export function tentative(
+export function tentativeMatches(
   desired: DesiredObjects,
   actual: ActualObjects,
   options: MatchOptions,
@@ -295,10 +295,10 @@ export async function readMatchCandidates(
 ): Promise<void> {
   const read = new ObjectReader(client, actual);
   const knownClusters = clusterIds(desired, actual);
-  takeNestedObjects(actual);
-  let subjects = tentative(desired, actual, options);
-  const unknown = (kind: NotedKind): DesiredObject[] => unidentified(kind, desired, subjects);
-  const hasUnknown = notedKinds.some((kind) => unknown(kind).length > 0);
+  collectNestedObjects(actual);
+  let subjects = tentativeMatches(desired, actual, options);
+  const unknown = (kind: TrackedKind): DesiredObject[] => unidentified(kind, desired, subjects);
+  const hasUnknown = trackedKinds.some((kind) => unknown(kind).length > 0);
   const hosts = addressesToQuery(desired, actual, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
@@ -307,33 +307,33 @@ export async function readMatchCandidates(
     ...(['tag', 'role', 'vmType', 'customField'] as const)
       .filter((kind) => isListNeeded(kind, desired, actual))
       .map((kind) => read.all(kind)),
-    read.any(
+    read.byValues(
       'deviceType',
       'slug',
       isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
-      const targets = unknown(kind).flatMap(({ memory }) => options.mappings.get(memory?.id ?? '') ?? []);
+      const targets = unknown(kind).flatMap(({ sourceInfo: memory }) => options.mappings.get(memory?.id ?? '') ?? []);
       const names = [
         ...unknown(kind).flatMap(namesOf),
-        ...targets.filter((target) => typeof target === 'string' && target !== newObject),
+        ...targets.filter((target) => typeof target === 'string' && target !== createNewMapping),
       ];
       return [
-        read.any(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
+        read.byValues(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
         read.byId(kind, [
           ...(kind === 'device' ? linkedIds(kind, desired, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
         ]),
       ];
     }),
-    read.any('macAddress', 'mac_address', [
+    read.byValues('macAddress', 'mac_address', [
       ...new Set(unknown('vm').flatMap(({ identity }) => identity?.macs ?? [])),
     ]),
-    read.any('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
+    read.byValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
     read.ipam(desired, [...new Set(hosts)]),
-    ...(namesNewThings(desired, actual, subjects)
+    ...(needsReferenceLists(desired, actual, subjects)
       ? [
-          read.any('manufacturer', 'slug', slugsOf('manufacturer', desired)),
+          read.byValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
           read.all('site'),
           read.all('platform'),
           read.all('clusterType'),
@@ -341,22 +341,22 @@ export async function readMatchCandidates(
       : []),
   ]);
   if (hasUnknown) {
-    subjects = tentative(desired, actual, options);
+    subjects = tentativeMatches(desired, actual, options);
     await Promise.all(
-      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, desired, actual, subjects))),
+      (['device', 'vm'] as const).map((kind) => read.byId(kind, inferredOwnerIds(kind, desired, actual, subjects))),
     );
-    subjects = tentative(desired, actual, options);
+    subjects = tentativeMatches(desired, actual, options);
     const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
     await Promise.all(
-      (['vmInterface', 'vm', 'device'] as const).map((kind) => read.any(kind, 'cluster_id', clusters)),
+      (['vmInterface', 'vm', 'device'] as const).map((kind) => read.byValues(kind, 'cluster_id', clusters)),
     );
-    if (clusters.length > 0) subjects = tentative(desired, actual, options);
+    if (clusters.length > 0) subjects = tentativeMatches(desired, actual, options);
   }
   await Promise.all([
     read.records(desired),
     read.parts({ vm: matchedIds('vm', desired, subjects), device: matchedIds('device', desired, subjects) }),
   ]);
-  takeNestedObjects(actual);
+  collectNestedObjects(actual);
   await read.vlans(desired, subjects);
 }
 
@@ -365,35 +365,35 @@ export async function readMatchCandidates(
  *
  * @returns whether anything was read, in which case the plan must be computed again
  */
-export async function readDoomed(
+export async function readDeletionCascade(
   client: NetBoxClient,
   actual: ActualObjects,
   plan: NetBoxPlan,
   vms: readonly number[],
 ): Promise<boolean> {
   const read = new ObjectReader(client, actual);
-  await Promise.all([read.parts({ vm: vms, device: [] }), read.any('ipAddress', 'virtual_machine_id', vms)]);
+  await Promise.all([read.parts({ vm: vms, device: [] }), read.byValues('ipAddress', 'virtual_machine_id', vms)]);
   const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
-  const leaving = (kind: NetBoxKind): number[] =>
+  const removedIds = (kind: NetBoxKind): number[] =>
     changes
       .filter(
         (change) => change.kind === kind && (change.action === 'remove' || change.fields.some(isRenumbering)),
       )
       .flatMap(({ id }) => id ?? []);
-  const cards = [
-    ...leaving('vmInterface'),
+  const nics = [
+    ...removedIds('vmInterface'),
     ...actual
       .all('vmInterface')
-      .filter((card) => vms.includes(Number(fieldOf(card, 'virtual_machine'))))
+      .filter((nic) => vms.includes(Number(fieldOf(nic, 'virtual_machine'))))
       .map(({ id }) => id),
   ];
-  const byCard = addressesByInterface(actual);
+  const addressesByNic = addressesByInterface(actual);
   const addresses = [
-    ...leaving('ipAddress'),
-    ...cards.flatMap((card) => byCard.get(card)).map(({ id }) => id),
+    ...removedIds('ipAddress'),
+    ...nics.flatMap((nic) => addressesByNic.get(nic)).map(({ id }) => id),
   ];
-  await readDependents(client, actual, { vm: vms, vmInterface: cards, ipAddress: addresses });
-  return vms.length + cards.length + addresses.length > 0;
+  await readDependents(client, actual, { vm: vms, vmInterface: nics, ipAddress: addresses });
+  return vms.length + nics.length + addresses.length > 0;
 }
 
 function slugsOf(kind: NetBoxKind, desired: DesiredObjects): string[] {

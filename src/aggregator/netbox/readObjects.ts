@@ -1,9 +1,9 @@
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
-import { kindFacts } from '../../netbox/kinds.ts';
-import { isRecord, memoryOf, type ActualObject } from '../../netbox/present.ts';
+import { kindDefinitions } from '../../netbox/kinds.ts';
+import { isRecord, sourceInfoOf, type ActualObject } from '../../netbox/present.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
-import { pageOf } from './report.ts';
+import { objectUrl } from './report.ts';
 
 /** The fields that the extension shows. NetBox omits those that a kind does not have. */
 const fields = 'id,name,status,site,scope,tenant,role,custom_fields';
@@ -17,10 +17,10 @@ export async function readObjects(client: NetBoxClient, url: string): Promise<Ne
     kind: 'cluster' | 'device' | 'vm',
     filter: readonly (readonly [string, string | number])[],
   ): Promise<ActualObject[]> => {
-    const rows = await client.list(kindFacts[kind].path, [['fields', fields], ...filter]);
+    const rows = await client.list(kindDefinitions[kind].path, [['fields', fields], ...filter]);
     return rows.flatMap((row) => {
       const object = isRecord(row) && typeof row.id === 'number' ? { kind, id: row.id, row } : null;
-      return object === null || memoryOf(object) === null ? [] : [object];
+      return object === null || sourceInfoOf(object) === null ? [] : [object];
     });
   };
   const clusters = await read('cluster', []);
@@ -35,9 +35,9 @@ export async function readObjects(client: NetBoxClient, url: string): Promise<Ne
 function toObject(object: ActualObject, url: string): NetBoxObject {
   const { kind, id, row } = object;
   return {
-    subject: `${kind}:${memoryOf(object)?.id}`,
+    subject: `${kind}:${sourceInfoOf(object)?.id}`,
     netboxId: id,
-    url: pageOf(url, kind, id),
+    url: objectUrl(url, kind, id),
     name: nameOf(row.name),
     status: nameOf(row.status),
     site: nameOf(row.site ?? row.scope),

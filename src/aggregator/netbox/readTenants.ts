@@ -9,7 +9,7 @@ export async function readTenants(
 ): Promise<Map<string, number | string>> {
   const filter = [...new Set(Object.values(slugs))].map((slug) => ['slug', slug] as const);
   if (filter.length === 0) return new Map();
-  const answer = await client
+  const response = await client
     .list('/tenancy/tenants/', [['fields', 'id,slug'], ...filter])
     .catch((error: unknown) => {
       if (error instanceof NetBoxRejectionError) return error;
@@ -17,9 +17,9 @@ export async function readTenants(
     });
   return new Map(
     Object.entries(slugs).map(([cluster, slug]): [string, number | string] => {
-      if (answer instanceof NetBoxRejectionError)
-        return [cluster, netboxSyncMessages.tenantsUnreadable({ reason: answer.message })];
-      const id = answer.filter(isRecord).find((row) => row.slug === slug)?.id;
+      if (response instanceof NetBoxRejectionError)
+        return [cluster, netboxSyncMessages.tenantsUnreadable({ reason: response.message })];
+      const id = response.filter(isRecord).find((row) => row.slug === slug)?.id;
       return [cluster, typeof id === 'number' ? id : netboxSyncMessages.tenantNotFound({ slug })];
     }),
   );

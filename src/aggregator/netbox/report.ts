@@ -1,9 +1,9 @@
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
-import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
+import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
-import { memoryField, ownershipField } from '../../netbox/sharedObjects.ts';
+import { sourceInfoField, ownershipField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { sweepCodeOf } from './goneGuests.ts';
 import { nameOfKey } from './nameOfKey.ts';
@@ -31,8 +31,8 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     unchanged: plan.unchanged,
     failed: [
       ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, why: text })),
-      ...(outcome?.failed ?? []).map(({ change, why }) => ({
-        object: `${kindFacts[change.kind].noun} ${change.label}`,
+      ...(outcome?.failed ?? []).map(({ change, message: why }) => ({
+        object: `${kindDefinitions[change.kind].noun} ${change.label}`,
         cluster: change.cluster,
         why,
       })),
@@ -42,7 +42,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       subject: key,
       object: label,
       netboxId: id,
-      url: pageOf(url, kind, id),
+      url: objectUrl(url, kind, id),
       origin,
       waiting,
       after: after === null ? null : nameOfKey(after),
@@ -50,7 +50,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     })),
     gone: plan.orphans.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
       netboxId: id,
-      url: pageOf(url, 'vm', id),
+      url: objectUrl(url, 'vm', id),
       cluster,
       vmid,
       object: label,
@@ -72,21 +72,21 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
 function toChange(change: Change, url: string): NetBoxChange {
   return {
     action: change.action,
-    kind: kindFacts[change.kind].noun,
+    kind: kindDefinitions[change.kind].noun,
     object: change.label,
     cluster: change.cluster,
     subject: change.subject,
     netboxId: change.id,
-    url: change.id === null ? null : pageOf(url, change.kind, change.id),
+    url: change.id === null ? null : objectUrl(url, change.kind, change.id),
     reason: change.reason,
     ...(change.isSweep === true ? { isSweep: true } : {}),
     fields: change.fields.flatMap((written) => {
       const { field, before, afterText } = written;
       if (field !== 'custom_fields') return [{ field, before, after: afterText }];
-      const shown = withoutMemory(written.after);
-      return shown === '' && change.fields.length > 1
+      const displayed = formatCustomValues(written.after);
+      return displayed === '' && change.fields.length > 1
         ? []
-        : [{ field, before: null, after: shown === '' ? noteOf(change) : shown }];
+        : [{ field, before: null, after: displayed === '' ? noteOf(change) : displayed }];
     }),
   };
 }
@@ -98,14 +98,14 @@ function noteOf({ kind }: Change): string {
 }
 
 /** Formats custom field values for display, without the sync's internal fields. */
-function withoutMemory(values: unknown): string {
+function formatCustomValues(values: unknown): string {
   return Object.entries(isRecord(values) ? values : {})
-    .filter(([name]) => name !== memoryField && name !== ownershipField)
+    .filter(([name]) => name !== sourceInfoField && name !== ownershipField)
     .map(([name, value]) => `${name} ${value === null ? netboxChangeMessages.noValue() : String(value)}`)
     .join(', ');
 }
 
 /** Returns the URL of an object's page. NetBox's pages have the same paths as its API. */
-export function pageOf(url: string, kind: NetBoxKind, id: number): string {
-  return `${url.replace(/\/$/, '')}${kindFacts[kind].path}${id}/`;
+export function objectUrl(url: string, kind: NetBoxKind, id: number): string {
+  return `${url.replace(/\/$/, '')}${kindDefinitions[kind].path}${id}/`;
 }

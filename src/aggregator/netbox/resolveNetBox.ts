@@ -4,7 +4,7 @@ import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;
   /** True for a NetBox that only the plugin registered. The plugin's overwrite flags and sync modes then apply. */
-  readonly readsPluginChoices?: boolean;
+  readonly readsSyncOptions?: boolean;
   /** True when a request of the plugin turns on `netbox-metadata` blocks in guests' notes. */
   readonly parsesMetadata?: boolean;
 }

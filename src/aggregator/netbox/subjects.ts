@@ -15,10 +15,10 @@ export function subjectOfNode({ cluster, name }: Pick<ClusterNode, 'cluster' | '
 /** Returns the records of these guests and nodes, plus the guests' nodes and their clusters. */
 export function recordsOf(records: FleetRecords, subjects: ReadonlySet<string>): FleetRecords {
   const guests = records.guests.filter((guest) => subjects.has(subjectOfGuest(guest)));
-  const places = new Set(guests.map(({ cluster, node }) => `device:${cluster}/${node}`));
+  const hostKeys = new Set(guests.map(({ cluster, node }) => `device:${cluster}/${node}`));
   const nodes = records.nodes.filter((node) => {
     const subject = subjectOfNode(node);
-    return subjects.has(subject) || places.has(subject);
+    return subjects.has(subject) || hostKeys.has(subject);
   });
   const clusters = new Set([...guests, ...nodes].map(({ cluster }) => cluster));
   return { ...records, guests, nodes, clusters: records.clusters.filter(({ key }) => clusters.has(key)) };

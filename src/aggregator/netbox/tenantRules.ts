@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
 import { slugOf } from '../../netbox/slug.ts';
-import { atFirst, type Ref, type DesiredObject, type DesiredObjects, whereEmpty } from '../../netbox/wanted.ts';
+import { onCreate, type Ref, type DesiredObject, type DesiredObjects, ifEmpty } from '../../netbox/wanted.ts';
 import { ifAvailable, listRows } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -42,31 +42,31 @@ export async function assignTenants(
   const { client, desired, features, clusterTenant } = options;
   const slugs = new Map<DesiredObject, string>();
   const taggedVms = new Set<DesiredObject>();
-  const report = ({ cluster, label }: DesiredObject, why: Message): void =>
-    desired.problem(cluster, label, why);
-  let open = guests;
-  for (const { pattern, tenantSlug } of open.length === 0 ? [] : features.tenantRules) {
-    const shown = plainText(pattern, 80);
+  const report = ({ cluster, label }: DesiredObject, reason: Message): void =>
+    desired.problem(cluster, label, reason);
+  let unassigned = guests;
+  for (const { pattern, tenantSlug } of unassigned.length === 0 ? [] : features.tenantRules) {
+    const displayed = plainText(pattern, 80);
     const compiled = compiledOrNull(pattern);
     if (compiled === null) {
       desired.problem(
         guests[0]?.guest.cluster ?? null,
         pluginRuleMessages.tenantRules(),
-        pluginRuleMessages.patternInvalid.message({ pattern: shown }),
+        pluginRuleMessages.patternInvalid.message({ pattern: displayed }),
       );
       continue;
     }
     const results = await testNames(
       compiled,
-      open.map(({ vm }) => vm.label),
+      unassigned.map(({ vm }) => vm.label),
     );
-    for (const [index, { vm }] of open.entries()) {
+    for (const [index, { vm }] of unassigned.entries()) {
       if (results[index] === true) slugs.set(vm, tenantSlug);
-      if (results[index] === null) report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: shown }));
+      if (results[index] === null) report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: displayed }));
     }
-    open = open.filter((_guest, index) => results[index] === false);
+    unassigned = unassigned.filter((_guest, index) => results[index] === false);
   }
-  for (const { guest, vm } of open) {
+  for (const { guest, vm } of unassigned) {
     const [slug, other] = features.assignsTenantByTag ? taggedTenants(guest) : [];
     if (other !== undefined)
       report(vm, pluginRuleMessages.severalTenantTags.message({ prefix: tenantTagPrefix }));
@@ -74,7 +74,7 @@ export async function assignTenants(
       slugs.set(vm, slug);
       taggedVms.add(vm);
     } else if (features.assignsTenantOfCluster && clusterTenant !== null)
-      desired.amend(vm.key, { tenant: whereEmpty(clusterTenant) });
+      desired.amend(vm.key, { tenant: ifEmpty(clusterTenant) });
   }
   const lists = await ifAvailable(
     Promise.all(
@@ -87,12 +87,12 @@ export async function assignTenants(
   let group: number | Ref | undefined;
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
-    if (id !== undefined) desired.amend(vm.key, { tenant: whereEmpty(id) });
+    if (id !== undefined) desired.amend(vm.key, { tenant: ifEmpty(id) });
     else if (lists === null) report(vm, pluginRuleMessages.tenantsForbidden.message());
     else if (taggedVms.has(vm)) {
       group ??= await findCustomerGroup(client, desired);
       if (group === undefined) report(vm, pluginRuleMessages.tenantGroupsForbidden.message());
-      else desired.amend(vm.key, { tenant: whereEmpty(addTenant(slug, group, desired)) });
+      else desired.amend(vm.key, { tenant: ifEmpty(addTenant(slug, group, desired)) });
     } else report(vm, pluginRuleMessages.tenantNotFound.message({ slug: plainText(slug, 100) }));
   }
 }
@@ -113,8 +113,8 @@ async function findCustomerGroup(
       kind: 'tenantGroup',
       key: `tenantGroup:${slug}`,
       label: name,
-      isSupport: true,
-      fields: { name: atFirst(name), slug: atFirst(slug) },
+      isOnDemand: true,
+      fields: { name: onCreate(name), slug: onCreate(slug) },
     })
   );
 }
@@ -126,8 +126,8 @@ function addTenant(slug: string, group: number | Ref, desired: DesiredObjects): 
     kind: 'tenant',
     key: `tenant:${slug}`,
     label: name,
-    isSupport: true,
-    fields: { name: atFirst(name), slug: atFirst(slug), group: atFirst(group) },
+    isOnDemand: true,
+    fields: { name: onCreate(name), slug: onCreate(slug), group: onCreate(group) },
   });
 }
 

@@ -6,8 +6,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
 /** How often the holder touches the lock file, and the age at which the file counts as stale. */
-const beatMs = 10_000;
-const deadAfterMs = 60_000;
+const heartbeatMs = 10_000;
+const staleAfterMs = 60_000;
 
 /**
  * Acquires a machine-wide lock for syncing a NetBox, or returns `null` if another process holds it. NetBox does not
@@ -15,15 +15,15 @@ const deadAfterMs = 60_000;
  */
 export function takeUpdateLock(netboxUrl: string, clock: Clock): Disposable | null {
   const { host, pathname } = new URL(netboxUrl);
-  const place = `${host}${pathname.replace(/\/+$/, '')}`;
-  const name = createHash('sha256').update(place).digest('hex').slice(0, 16);
+  const address = `${host}${pathname.replace(/\/+$/, '')}`;
+  const name = createHash('sha256').update(address).digest('hex').slice(0, 16);
   const file = path.join(tmpdir(), `proxbox-netbox-${name}.lock`);
   if (!create(file)) {
     if (isHeld(file, clock.now())) return null;
     rmSync(file, { force: true });
     if (!create(file)) return null;
   }
-  let beat: Disposable;
+  let heartbeat: Disposable;
   const touch = (): void => {
     const nowS = clock.now() / 1000;
     try {
@@ -31,12 +31,12 @@ export function takeUpdateLock(netboxUrl: string, clock: Clock): Disposable | nu
     } catch {
       // The lock file was deleted. The sync continues without it.
     }
-    beat = clock.setTimeout(touch, beatMs);
+    heartbeat = clock.setTimeout(touch, heartbeatMs);
   };
-  beat = clock.setTimeout(touch, beatMs);
+  heartbeat = clock.setTimeout(touch, heartbeatMs);
   return {
     dispose() {
-      beat.dispose();
+      heartbeat.dispose();
       rmSync(file, { force: true });
     },
   };
@@ -56,7 +56,7 @@ function create(file: string): boolean {
 
 function isHeld(file: string, nowMs: number): boolean {
   try {
-    if (nowMs - statSync(file).mtimeMs > deadAfterMs) return false;
+    if (nowMs - statSync(file).mtimeMs > staleAfterMs) return false;
     process.kill(Number(readFileSync(file, 'utf8')), 0);
     return true;
   } catch (error) {

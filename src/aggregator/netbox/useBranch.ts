@@ -7,7 +7,7 @@ import { netboxSyncMessages } from './netboxSyncMessages.ts';
 const path = '/plugins/branching/branches/';
 
 /** NetBox copies its tables for a new branch. */
-const readyWithinMs = 120_000;
+const readyTimeoutMs = 120_000;
 const pauseMs = 1_000;
 
 /**
@@ -31,14 +31,14 @@ export async function useBranch(
     if (isDryRun) return;
     await client.post(path, { name, description: 'Changes from Proxmox, to be looked at and merged' });
   }
-  for (const endMs = clock.monotonicMs() + readyWithinMs; ; await delay(clock, pauseMs)) {
+  for (const endMs = clock.monotonicMs() + readyTimeoutMs; ; await delay(clock, pauseMs)) {
     branch = await find();
     const state = isRecord(branch?.status) ? branch.status.value : null;
     if (branch !== undefined && state === 'ready') break;
-    const isComing = state === 'new' || state === 'provisioning' || state === null;
-    if (!isComing || clock.monotonicMs() > endMs)
+    const isProvisioning = state === 'new' || state === 'provisioning' || state === null;
+    if (!isProvisioning || clock.monotonicMs() > endMs)
       throw new Error(
-        (isComing ? netboxSyncMessages.branchNotReady : netboxSyncMessages.branchClosed)({
+        (isProvisioning ? netboxSyncMessages.branchNotReady : netboxSyncMessages.branchClosed)({
           branch: plainText(name, 60),
           status: plainText(String(state ?? 'unknown'), 40),
         }),

@@ -1,14 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
-import { firstRemovedKinds, kindFacts, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
+import { firstRemovedKinds, kindDefinitions, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
 import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
-import { memoryField } from '../../netbox/sharedObjects.ts';
+import { sourceInfoField } from '../../netbox/sharedObjects.ts';
 import { isRef } from '../../netbox/wanted.ts';
-import { type ListFailure, ListWriter } from './listWriter.ts';
+import { type WriteFailure, BatchWriter } from './listWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { settled } from './settled.ts';
-import { inWritingOrder, isWrittenAlone } from './writingOrder.ts';
+import { allSettledOrThrow } from './settled.ts';
+import { inWritingOrder, isWrittenExclusively } from './writingOrder.ts';
 
 export interface WriteOptions {
   readonly clock: Clock;
@@ -18,7 +18,7 @@ export interface WriteOptions {
 }
 
 /** A change that NetBox rejected, or that was skipped because another one failed. */
-export interface FailedChange extends ListFailure {
+export interface FailedChange extends WriteFailure {
   readonly change: Change;
 }
 
@@ -51,28 +51,28 @@ export async function writePlan(
 
 class PlanWriter {
   readonly #plan: NetBoxPlan;
-  readonly #lists: ListWriter;
+  readonly #batches: BatchWriter;
   readonly #options: WriteOptions;
   readonly #ids: Map<string, number>;
-  readonly #failed = new Map<Change, ListFailure>();
+  readonly #failed = new Map<Change, WriteFailure>();
   readonly #done = new Set<Change>();
   readonly #declined = new Set<Change>();
 
   constructor(plan: NetBoxPlan, client: NetBoxClient, options: WriteOptions) {
     this.#plan = plan;
     this.#options = options;
-    this.#lists = new ListWriter(client, options.clock);
+    this.#batches = new BatchWriter(client, options.clock);
     this.#ids = new Map(plan.ids);
   }
 
   async run(): Promise<WriteOutcome> {
     const { changes, releases } = this.#plan;
     for (const kind of ['device', 'vm'] as const) {
-      const own = releases.filter((release) => release.kind === kind);
-      await this.#lists.send(
+      const ofThisKind = releases.filter((release) => release.kind === kind);
+      await this.#batches.send(
         'PATCH',
-        kindFacts[kind].path,
-        own.map(({ id, field }) => this.#body({ id, [field]: null })),
+        kindDefinitions[kind].path,
+        ofThisKind.map(({ id, field }) => this.#body({ id, [field]: null })),
       );
     }
     const ofKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
@@ -80,20 +80,20 @@ class PlanWriter {
       this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
     for (const kind of firstRemovedKinds) await remove(kind);
     await inWritingOrder(changes, async (kind) => {
-      const own = ofKind(kind);
-      const created = own.filter(({ action }) => action === 'create');
-      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(earlyPart));
+      const ofThisKind = ofKind(kind);
+      const created = ofThisKind.filter(({ action }) => action === 'create');
+      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart));
       await this.#write(
-        own
+        ofThisKind
           .filter(({ action }) => action === 'update')
-          .map(earlyPart)
+          .map(immediatePart)
           .filter(hasFields),
       );
       // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
-      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(earlyPart));
+      await this.#write(created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(immediatePart));
       this.#report();
     });
-    await settled(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(latePart).filter(hasFields), true)));
+    await allSettledOrThrow(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(deferredPart).filter(hasFields), true)));
     for (const kind of [...netBoxKinds].reverse()) if (!firstRemovedKinds.includes(kind)) await remove(kind);
     return {
       written: changes.filter((change) => this.#done.has(change) && !this.#failed.has(change)),
@@ -107,10 +107,10 @@ class PlanWriter {
   }
 
   /** Sends parts of one kind that are either all creations or all updates. */
-  async #write(parts: readonly Part[], isLate = false): Promise<void> {
+  async #write(parts: readonly Part[], isDeferred = false): Promise<void> {
     const [first] = parts;
     if (first === undefined) return;
-    const isCreation = !isLate && first.change.action === 'create';
+    const isCreation = !isDeferred && first.change.action === 'create';
     const sendable = parts.flatMap((part) => {
       const body = this.#bodyOf(part, isCreation);
       return body === null ? [] : [{ part, body }];
@@ -118,16 +118,16 @@ class PlanWriter {
     const { kind } = first.change;
     const bodies = sendable.map(({ body }) => body);
     const outcome = isCreation
-      ? await this.#lists.send('POST', kindFacts[kind].path, bodies, isWrittenAlone(kind))
-      : await this.#lists.send('PATCH', kindFacts[kind].path, bodies, !isLate && isWrittenAlone(kind));
+      ? await this.#batches.send('POST', kindDefinitions[kind].path, bodies, isWrittenExclusively(kind))
+      : await this.#batches.send('PATCH', kindDefinitions[kind].path, bodies, !isDeferred && isWrittenExclusively(kind));
     for (const [index, { part }] of sendable.entries()) {
-      const answer = outcome[index];
-      if (typeof answer === 'number') {
-        this.#ids.set(part.change.key, answer);
+      const response = outcome[index];
+      if (typeof response === 'number') {
+        this.#ids.set(part.change.key, response);
         this.#done.add(part.change);
-      } else if (part.change.rejectionRemark !== undefined && answer?.why.startsWith('address: ') === true)
+      } else if (part.change.rejectionRemark !== undefined && response?.message.startsWith('address: ') === true)
         this.#declined.add(part.change);
-      else this.#note(part.change, answer, isLate ? netboxSyncMessages.partlyWritten : null);
+      else this.#recordFailure(part.change, response, isDeferred ? netboxSyncMessages.partlyWritten : null);
     }
   }
 
@@ -137,33 +137,33 @@ class PlanWriter {
       const isSafe = (change.requires ?? []).every((key) => done.has(key));
       if (!isSafe)
         this.#failed.set(change, {
-          why: netboxSyncMessages.removalUnsafe(),
+          message: netboxSyncMessages.removalUnsafe(),
         });
       return isSafe;
     });
     const [first] = changes;
     if (first === undefined) return;
-    const outcome = await this.#lists.send(
+    const outcome = await this.#batches.send(
       'DELETE',
-      kindFacts[first.kind].path,
+      kindDefinitions[first.kind].path,
       changes.map(({ id }) => this.#body({ id })),
     );
     for (const [index, change] of changes.entries()) {
-      const answer = outcome[index];
-      if (typeof answer === 'number') this.#done.add(change);
-      else this.#note(change, answer, netboxSyncMessages.removalFailed);
+      const response = outcome[index];
+      if (typeof response === 'number') this.#done.add(change);
+      else this.#recordFailure(change, response, netboxSyncMessages.removalFailed);
     }
     this.#report();
   }
 
-  #note(
+  #recordFailure(
     change: Change,
-    failure: ListFailure | undefined,
+    failure: WriteFailure | undefined,
     format: ((params: { reason: string }) => string) | null,
   ): void {
-    const reason = failure?.why ?? netboxSyncMessages.noResult();
-    const why = format?.({ reason }) ?? reason;
-    this.#failed.set(change, { ...failure, why });
+    const reason = failure?.message ?? netboxSyncMessages.noResult();
+    const message = format?.({ reason }) ?? reason;
+    this.#failed.set(change, { ...failure, message });
   }
 
   /** Returns the request body, or `null` if an object that it depends on was not written. */
@@ -199,7 +199,7 @@ class PlanWriter {
       else if ([...this.#declined].some(({ key }) => key === after.ref) && needed.has(field)) return null;
       else if (needed.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
-          why: netboxSyncMessages.dependencyFailed({ field: field.replace(/_id$/, '').replaceAll('_', ' ') }),
+          message: netboxSyncMessages.dependencyFailed({ field: field.replace(/_id$/, '').replaceAll('_', ' ') }),
         });
         return null;
       }
@@ -213,9 +213,9 @@ class PlanWriter {
     const known = Object.entries(isRecord(values) ? values : {}).filter(
       ([name]) => !rejected.has(`customField:${name}`),
     );
-    if (!rejected.has(`customField:${memoryField}`)) return Object.fromEntries(known);
+    if (!rejected.has(`customField:${sourceInfoField}`)) return Object.fromEntries(known);
     this.#failed.set(change, {
-      why: netboxSyncMessages.customFieldFailed({ name: memoryField }),
+      message: netboxSyncMessages.customFieldFailed({ name: sourceInfoField }),
     });
     return null;
   }
@@ -229,12 +229,12 @@ class PlanWriter {
   }
 }
 
-function earlyPart(change: Change): Part {
-  return { change, fields: change.fields.filter(({ isLate }) => !isLate) };
+function immediatePart(change: Change): Part {
+  return { change, fields: change.fields.filter(({ isDeferred }) => !isDeferred) };
 }
 
-function latePart(change: Change): Part {
-  return { change, fields: change.fields.filter(({ isLate }) => isLate) };
+function deferredPart(change: Change): Part {
+  return { change, fields: change.fields.filter(({ isDeferred }) => isDeferred) };
 }
 
 function hasFields({ fields }: Part): boolean {
@@ -243,6 +243,6 @@ function hasFields({ fields }: Part): boolean {
 
 /** Returns the relation fields without which an object cannot be written. */
 function neededFields(kind: NetBoxKind): ReadonlySet<string> {
-  const { needs = [] } = kindFacts[kind] as { readonly needs?: readonly string[] };
+  const { needs = [] } = kindDefinitions[kind] as { readonly needs?: readonly string[] };
   return new Set([...needs, 'virtual_machine', 'device', 'cluster', 'assigned_object_id']);
 }

@@ -1,7 +1,7 @@
-import { type NetBoxKind, netBoxKinds, rankOf } from '../../netbox/kinds.ts';
+import { type NetBoxKind, netBoxKinds, writeRankOf } from '../../netbox/kinds.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { isRef } from '../../netbox/wanted.ts';
-import { settled } from './settled.ts';
+import { allSettledOrThrow } from './settled.ts';
 
 /**
  * Groups of kinds that are written in sequence, because NetBox validates each against the earlier ones even without a
@@ -38,15 +38,15 @@ const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
 };
 
 /** Whether most later kinds wait for this one, so its batches should use all of NetBox's capacity. */
-export function isWrittenAlone(kind: NetBoxKind): boolean {
-  return rankOf(kind) <= rankOf('vmInterface');
+export function isWrittenExclusively(kind: NetBoxKind): boolean {
+  return writeRankOf(kind) <= writeRankOf('vmInterface');
 }
 
 function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
   const early = earlyRecords[kind];
   if (early !== undefined) return [early];
-  const own = steps.findIndex((step) => step.includes(kind));
-  return steps[(own < 0 ? steps.length : own) - 1] ?? [];
+  const stepIndex = steps.findIndex((step) => step.includes(kind));
+  return steps[(stepIndex < 0 ? steps.length : stepIndex) - 1] ?? [];
 }
 
 /**
@@ -58,10 +58,10 @@ export async function inWritingOrder(
   work: (kind: NetBoxKind) => Promise<void>,
 ): Promise<void> {
   const kindsOfKeys = new Map(changes.map(({ key, kind }) => [key, kind]));
-  const ends = new Map<NetBoxKind | undefined, Promise<void>>();
+  const completions = new Map<NetBoxKind | undefined, Promise<void>>();
   let isFailed = false;
   for (const kind of netBoxKinds) {
-    const named = changes
+    const referenced = changes
       .filter((change) => change.kind === kind)
       .flatMap(({ fields }) =>
         fields.flatMap(({ after }) => (isRef(after) ? kindsOfKeys.get(after.ref) : [])),
@@ -69,16 +69,16 @@ export async function inWritingOrder(
     // Disks and interfaces both lock their VM's row, so writing them concurrently gains nothing.
     const before = new Set([
       ...stepBefore(kind),
-      ...named,
+      ...referenced,
       ...(kind === 'disk' ? (['vmInterface'] as const) : []),
     ]);
-    const end = Promise.all([...before].map((other) => ends.get(other)))
+    const completion = Promise.all([...before].map((other) => completions.get(other)))
       .then(() => (isFailed ? undefined : work(kind)))
       .catch((error: unknown) => {
         isFailed = true;
         throw error;
       });
-    ends.set(kind, end);
+    completions.set(kind, completion);
   }
-  await settled([...ends.values()]);
+  await allSettledOrThrow([...completions.values()]);
 }

@@ -4,7 +4,7 @@ import type { ResolvedCluster } from '../config.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
-import { credentialOf, type PushedSecrets } from './pveCredential.ts';
+import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 
 export interface AddedClustersOptions {
   readonly clusters: ClusterSet;
@@ -22,23 +22,23 @@ export class AddedClusters {
   /** The registration state that each cluster was opened with. */
   readonly #opened = new Map<string, string>();
   /** Key of a cluster that is being probed before its record is saved. */
-  trial: string | null = null;
+  probingKey: string | null = null;
 
   constructor(options: AddedClustersOptions) {
     this.#options = options;
   }
 
   /** Opens the registered clusters and closes the others. */
-  follow(records: readonly PluginRecord[]): void {
+  reconcile(records: readonly PluginRecord[]): void {
     const { clusters } = this.#options;
     const desired = records.filter(
       (record) =>
-        isRead(record) &&
+        isActiveAddedCluster(record) &&
         clusterOf(record, clusters) === record.cluster &&
         !clusters.configured.has(record.cluster ?? ''),
     );
     for (const key of this.#opened.keys())
-      if (key !== this.trial && !desired.some(({ cluster }) => cluster === key)) this.close(key);
+      if (key !== this.probingKey && !desired.some(({ cluster }) => cluster === key)) this.close(key);
     for (const record of desired) this.open(record);
   }
 
@@ -61,15 +61,15 @@ export class AddedClusters {
 }
 
 /** Returns a record's credentials, or `null` if it has none or they were encrypted with another key. */
-export function secretsOf(record: PluginRecord, vault: CredentialVault | null): PushedSecrets | null {
-  const text = record.sealed === null ? null : (vault?.open(record.sealed, placeOf(record.fields)) ?? null);
-  return text === null ? null : (JSON.parse(text) as PushedSecrets);
+export function secretsOf(record: PluginRecord, vault: CredentialVault | null): EndpointSecrets | null {
+  const text = record.sealed === null ? null : (vault?.open(record.sealed, credentialScopeOf(record.fields)) ?? null);
+  return text === null ? null : (JSON.parse(text) as EndpointSecrets);
 }
 
 /** Returns the user and address that credentials are bound to, so that they are never sent to another server. */
-export function placeOf(fields: PluginRecord['fields']): string {
-  const { port, username, ...place } = pluginProxmoxSchema.parse(fields);
-  return `${username} ${hostOf({ ...place, port })}:${port}`;
+export function credentialScopeOf(fields: PluginRecord['fields']): string {
+  const { port, username, ...address } = pluginProxmoxSchema.parse(fields);
+  return `${username} ${hostOf({ ...address, port })}:${port}`;
 }
 
 /**
@@ -78,18 +78,18 @@ export function placeOf(fields: PluginRecord['fields']): string {
  */
 export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: ClusterSet): string | null {
   if (!isAdded) return cluster;
-  const place = pluginProxmoxSchema.parse(fields);
-  const configured = clusters.configuredAt(hostOf(place), place.port);
+  const address = pluginProxmoxSchema.parse(fields);
+  const configured = clusters.configuredAt(hostOf(address), address.port);
   return configured ?? (cluster !== null && clusters.configured.has(cluster) ? null : cluster);
 }
 
 /** Whether a record's cluster is polled only because of that record. */
-export function isRead({ isAdded, fields }: PluginRecord): boolean {
+export function isActiveAddedCluster({ isAdded, fields }: PluginRecord): boolean {
   return isAdded && fields.enabled !== false;
 }
 
 /** Converts such a record to a cluster configuration. */
-export function toCluster({ cluster, fields }: PluginRecord, secrets: PushedSecrets | null): ResolvedCluster {
+export function toCluster({ cluster, fields }: PluginRecord, secrets: EndpointSecrets | null): ResolvedCluster {
   const endpoint = pluginProxmoxSchema.parse(fields);
   return {
     name: cluster ?? endpoint.name,

@@ -34,7 +34,7 @@ export class NetBoxDeletions {
    * @param netboxId ID of the deletion request in NetBox
    * @throws IntentRefusal if the request still needs approval, or cannot be filed or executed
    */
-  async carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
+  async execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
     const { deletions, executor, settings } = this.#options.intent;
     const isTrusted = isTrustedNetBox(actor, await settings());
     // NetBox never requests a rollback. A user whose key also has the plugin's permission is referring to the
@@ -58,7 +58,7 @@ export class NetBoxDeletions {
           ),
           { deletion_request_id: id },
         );
-      await deletions.approve(id, decidersOf(actor), target);
+      await deletions.approve(id, approverOf(actor), target);
     }
     if (filed.state !== 'executing') await executor.execute(id, actor, target);
     await executor.settled(id);
@@ -101,8 +101,8 @@ export class NetBoxDeletions {
 
   /** Returns whether the approval request with this ID is approved and concerns this guest. */
   async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
-    const own = await this.#options.intent.store.deletions.find(id);
-    return own?.state === 'approved' && own.vmid === vmid && own.node === node && own.kind === kind;
+    const request = await this.#options.intent.store.deletions.find(id);
+    return request?.state === 'approved' && request.vmid === vmid && request.node === node && request.kind === kind;
   }
 
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
@@ -116,16 +116,16 @@ export class NetBoxDeletions {
           : pluginBackendMessages.approvedInNetBox({ id: netboxId });
       return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
     } catch (error) {
-      const known = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
-      if (!(error instanceof ChangeRejectedError) || typeof known !== 'number') throw error;
+      const existing = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
+      if (!(error instanceof ChangeRejectedError) || typeof existing !== 'number') throw error;
       // Another user's request may be for a different action.
-      if ((await deletions.find(known)).requested_by !== actor.actor) throw error;
-      return known;
+      if ((await deletions.find(existing)).requested_by !== actor.actor) throw error;
+      return existing;
     }
   }
 }
 
 /** Returns the actor that represents NetBox's approver, as distinct from its requester. */
-function decidersOf(actor: IntentActor): IntentActor {
+function approverOf(actor: IntentActor): IntentActor {
   return { ...actor, actor: `${actor.actor} - approved there`, has: (permission) => actor.has(permission) };
 }

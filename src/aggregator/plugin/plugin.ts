@@ -7,7 +7,7 @@ import type { IntentService } from '../changes/intentService.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
-import { explained, NetBoxRunFailure } from '../netbox/netboxRun.ts';
+import { withNetBoxError, NetBoxRunError } from '../netbox/netboxRun.ts';
 import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { Store } from '../store/store.ts';
@@ -15,10 +15,10 @@ import { AddedClusters } from './addedClusters.ts';
 import { GuestResolver } from './changes/guestResolver.ts';
 import { PluginChanges } from './changes/pluginChanges.ts';
 import { CredentialVault } from './credentialVault.ts';
-import { formerNumber } from './formerNumber.ts';
+import { previousBackendId } from './formerNumber.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
-import { PluginNetBoxPlace } from './pluginNetBox.ts';
+import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 import { RegistrationError } from './registrationRefusal.ts';
 import { stageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
@@ -42,7 +42,7 @@ const nodesFreshMs = 60_000;
 const nodesWaitMs = 3_000;
 
 /** How often the store is checked for clusters that NetBox registered with another aggregator. */
-const followEveryMs = 15_000;
+const refreshIntervalMs = 15_000;
 
 /** Timeout of a NetBox lookup during a plugin request. The plugin gives up after 30 seconds. */
 const lookupDeadlineMs = 20_000;
@@ -50,7 +50,7 @@ const lookupDeadlineMs = 20_000;
 /** The services with which the aggregator acts as the NetBox plugin's backend. */
 export class Plugin implements Disposable {
   readonly endpoints: PluginEndpoints;
-  readonly netbox: PluginNetBoxPlace;
+  readonly netbox: PluginNetBoxRegistration;
   readonly clusters: ClusterSet;
   readonly settings: Store['settings'];
   readonly stages: StageRunner;
@@ -58,7 +58,7 @@ export class Plugin implements Disposable {
   readonly changes: PluginChanges;
   readonly #collector: FleetCollector;
   readonly #clock: Clock;
-  #following: Disposable | null = null;
+  #refreshTimer: Disposable | null = null;
   #isDisposed = false;
 
   constructor(options: PluginOptions) {
@@ -68,7 +68,7 @@ export class Plugin implements Disposable {
     this.#collector = collector;
     this.#clock = clock;
     this.settings = store.settings;
-    this.netbox = new PluginNetBoxPlace({ store: store.plugin, vault, configured: netbox, onSecret });
+    this.netbox = new PluginNetBoxRegistration({ store: store.plugin, vault, configured: netbox, onSecret });
     this.endpoints = new PluginEndpoints({
       store: store.plugin,
       vault,
@@ -76,16 +76,16 @@ export class Plugin implements Disposable {
       added: new AddedClusters({ clusters, vault, onSecret }),
       collector,
       clock,
-      formerId: (name) => this.#formerId(name),
+      previousId: (name) => this.#previousId(name),
     });
     const openResolver = async (): Promise<GuestResolver> =>
       new GuestResolver({
         registrations: await this.endpoints.registrations(),
         clusterOf: (key) => options.intent.clusterOf(key),
         openNetBox: async () => {
-          const place = await this.netbox.resolve();
-          const callDeadlineMs = Math.min(place.callDeadlineMs, lookupDeadlineMs);
-          return openNetBox({ ...place, callDeadlineMs }, readFileSync);
+          const config = await this.netbox.resolve();
+          const callDeadlineMs = Math.min(config.callDeadlineMs, lookupDeadlineMs);
+          return openNetBox({ ...config, callDeadlineMs }, readFileSync);
         },
       });
     this.changes = new PluginChanges({ intent: options.intent, openResolver, clock, logger: options.logger });
@@ -95,7 +95,7 @@ export class Plugin implements Disposable {
     });
     this.stages = new StageRunner({
       clock,
-      openClient: (place) => openNetBox(place, readFileSync),
+      openClient: (config) => openNetBox(config, readFileSync),
       openFleet: (keys, onProgress) =>
         stageFleet(keys, { collector, readers: clusters.readers, clock, onProgress }),
     });
@@ -110,15 +110,15 @@ export class Plugin implements Disposable {
   }
 
   /** Returns the reason why the registered NetBox cannot be synced, or `null` if it can. */
-  async whyNetBoxFails(): Promise<string | null> {
+  async checkNetBox(): Promise<string | null> {
     try {
       const client = openNetBox(await this.netbox.resolve(), readFileSync);
-      await explained(client, '', () => readRelease(client)).finally(() => client.dispose());
+      await withNetBoxError(client, '', () => readRelease(client)).finally(() => client.dispose());
       return null;
     } catch (error) {
       if (
         error instanceof RegistrationError ||
-        error instanceof NetBoxRunFailure ||
+        error instanceof NetBoxRunError ||
         error instanceof HttpFailure
       )
         return error.message;
@@ -127,10 +127,10 @@ export class Plugin implements Disposable {
   }
 
   /** Returns `null` on any error, in which case the endpoint's NetBox ID is used. */
-  async #formerId(clusterName: string): Promise<number | null> {
+  async #previousId(clusterName: string): Promise<number | null> {
     try {
       const client = openNetBox(await this.netbox.resolve(), readFileSync);
-      return await formerNumber(client, clusterName).finally(() => client.dispose());
+      return await previousBackendId(client, clusterName).finally(() => client.dispose());
     } catch {
       return null;
     }
@@ -139,24 +139,24 @@ export class Plugin implements Disposable {
   /** Opens the registered clusters, and starts watching the store for registrations with other aggregators. */
   async start(): Promise<void> {
     await this.endpoints.list();
-    this.#follow();
+    this.#scheduleRefresh();
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#following?.dispose();
+    this.#refreshTimer?.dispose();
     this.stages.dispose();
     this.changes.dispose();
   }
 
-  #follow(): void {
+  #scheduleRefresh(): void {
     if (this.#isDisposed) return;
-    this.#following = this.#clock.setTimeout(() => {
+    this.#refreshTimer = this.#clock.setTimeout(() => {
       // Store errors are reported to the requests that need the endpoints.
       void this.endpoints
         .list()
         .catch(() => undefined)
-        .finally(() => this.#follow());
-    }, followEveryMs);
+        .finally(() => this.#scheduleRefresh());
+    }, refreshIntervalMs);
   }
 }

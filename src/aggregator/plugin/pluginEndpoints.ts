@@ -5,12 +5,12 @@ import type { ClusterSet } from '../clusterSet.ts';
 import { withLimit } from '../collect/withLimit.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
-import { type AddedClusters, clusterOf, placeOf, secretsOf } from './addedClusters.ts';
-import type { Registration } from './changes/clusterLinks.ts';
+import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';
+import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { hostOf } from './pushedPlace.ts';
-import { credentialOf, type PushedSecrets } from './pveCredential.ts';
+import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 import { RegistrationError } from './registrationRefusal.ts';
 
 export interface PluginEndpointsOptions {
@@ -22,7 +22,7 @@ export interface PluginEndpointsOptions {
   readonly collector: Pick<FleetCollector, 'ensureFresh' | 'refresh' | 'records'>;
   readonly clock: Clock;
   /** Returns the ID that a previous backend used for a cluster, or `null` if there is none or it is unknown. */
-  readonly formerId: (clusterName: string) => Promise<number | null>;
+  readonly previousId: (clusterName: string) => Promise<number | null>;
 }
 
 /** Maximum age of the snapshot used to match an address, and the maximum wait for a cluster. */
@@ -33,7 +33,7 @@ const waitMs = 2_000;
  * Clusters are identified by their certificates, which are requested once the nodes are known and take effect one
  * poll later.
  */
-const roundsToKnow = 3;
+const identificationPolls = 3;
 
 /**
  * The Proxmox endpoints that NetBox registered. An endpoint for a configured cluster becomes an alias of it, and its
@@ -42,7 +42,7 @@ const roundsToKnow = 3;
 export class PluginEndpoints {
   readonly #options: PluginEndpointsOptions;
   /** NetBox's pages and jobs register concurrently, so registrations are queued. */
-  #last: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: PluginEndpointsOptions) {
     this.#options = options;
@@ -50,7 +50,7 @@ export class PluginEndpoints {
 
   async list(): Promise<PluginRecord[]> {
     const records = await this.#options.store.list('proxmox');
-    this.#options.added.follow(records);
+    this.#options.added.reconcile(records);
     return records;
   }
 
@@ -61,7 +61,7 @@ export class PluginEndpoints {
   }
 
   /** Returns every endpoint that has a cluster, including those that are disabled in NetBox. */
-  async registrations(): Promise<Registration[]> {
+  async registrations(): Promise<EndpointRegistration[]> {
     return (await this.list()).flatMap((record) => {
       const { id, fields } = record;
       const cluster = clusterOf(record, this.#options.clusters);
@@ -78,102 +78,102 @@ export class PluginEndpoints {
   }
 
   /** Registers an endpoint, or updates the existing one with the same name or NetBox ID. */
-  create(pushed: PluginProxmox, by: Registrant): Promise<PluginRecord> {
-    return this.#inTurn(async () => {
-      const netboxId = netboxIdOf(pushed.name);
+  create(submitted: PluginProxmox, registrant: Registrant): Promise<PluginRecord> {
+    return this.#enqueue(async () => {
+      const netboxId = netboxIdOf(submitted.name);
       const isSame = ({ fields }: PluginRecord): boolean =>
-        fields.name === pushed.name || (netboxId !== null && netboxIdOf(String(fields.name)) === netboxId);
-      return this.#save((await this.list()).find(isSame) ?? null, pushed, by);
+        fields.name === submitted.name || (netboxId !== null && netboxIdOf(String(fields.name)) === netboxId);
+      return this.#save((await this.list()).find(isSame) ?? null, submitted, registrant);
     });
   }
 
   /** @throws RegistrationRefusal `unknown` when there is no such endpoint */
-  change(id: number, pushed: Partial<PluginProxmox>, by: Registrant): Promise<PluginRecord> {
-    return this.#inTurn(async () => {
-      const known = (await this.list()).find((record) => record.id === id);
-      if (known === undefined)
+  change(id: number, submitted: Partial<PluginProxmox>, registrant: Registrant): Promise<PluginRecord> {
+    return this.#enqueue(async () => {
+      const existing = (await this.list()).find((record) => record.id === id);
+      if (existing === undefined)
         throw new RegistrationError(pluginBackendMessages.endpointNotFound({ id }), 'unknown');
-      return this.#save(known, pushed, by);
+      return this.#save(existing, submitted, registrant);
     });
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.#last.then(work).finally(() => {
-      this.#options.added.trial = null;
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const next = this.#queue.then(work).finally(() => {
+      this.#options.added.probingKey = null;
     });
-    this.#last = next.catch(() => undefined);
+    this.#queue = next.catch(() => undefined);
     return next;
   }
 
   async #save(
-    known: PluginRecord | null,
-    pushed: Partial<PluginProxmox>,
-    by: Registrant,
+    existing: PluginRecord | null,
+    submitted: Partial<PluginProxmox>,
+    registrant: Registrant,
   ): Promise<PluginRecord> {
-    const { password, token_name, token_value, ...rest } = pushed;
-    const fields = pluginProxmoxSchema.parse({ ...known?.fields, ...rest });
+    const { password, token_name, token_value, ...rest } = submitted;
+    const fields = pluginProxmoxSchema.parse({ ...existing?.fields, ...rest });
     if (hostOf(fields) === null)
       throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
     const record =
-      (await this.#configured(known, fields)) ??
-      (await this.#added(known, fields, { password, token_name, token_value }));
-    if (deepEqual(record, known)) return record;
-    const numbered = known === null ? { ...record, id: await this.#newId(record) } : record;
-    await this.#options.store.save(numbered, by);
-    this.#options.added.trial = null;
+      (await this.#configured(existing, fields)) ??
+      (await this.#added(existing, fields, { password, token_name, token_value }));
+    if (deepEqual(record, existing)) return record;
+    const withId = existing === null ? { ...record, id: await this.#newId(record) } : record;
+    await this.#options.store.save(withId, registrant);
+    this.#options.added.probingKey = null;
     await this.list();
-    return numbered;
+    return withId;
   }
 
   /** Returns the record for an endpoint whose cluster is already polled, or `null` if there is no such cluster. */
-  async #configured(known: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
+  async #configured(existing: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
     const { clusters, collector } = this.#options;
     const toRecord = (cluster: string): PluginRecord => ({
       kind: 'proxmox',
-      id: known?.id ?? 0,
+      id: existing?.id ?? 0,
       cluster,
       isAdded: false,
       fields,
       sealed: null,
     });
-    const isSettled =
-      known !== null &&
-      !known.isAdded &&
-      clusters.has(known.cluster ?? '') &&
-      placeOf(known.fields) === placeOf(fields);
-    if (isSettled) return toRecord(known.cluster ?? '');
-    const own = this.#ownCluster(known);
-    const original = own === null ? null : this.#originalOf(own);
+    const isUnchanged =
+      existing !== null &&
+      !existing.isAdded &&
+      clusters.has(existing.cluster ?? '') &&
+      credentialScopeOf(existing.fields) === credentialScopeOf(fields);
+    if (isUnchanged) return toRecord(existing.cluster ?? '');
+    const ownKey = this.#ownCluster(existing);
+    const original = ownKey === null ? null : this.#originalOf(ownKey);
     if (original !== null) return toRecord(original);
     const host = hostOf(fields);
-    const others = clusters.readers.filter(({ key }) => key !== own);
+    const others = clusters.readers.filter(({ key }) => key !== ownKey);
     const named = others.find(({ addresses }) =>
       addresses.some((address) => address.host.toLowerCase() === host && address.port === fields.port),
     );
     if (named !== undefined) return toRecord(named.key);
-    if (own !== null && known !== null && placeOf(known.fields) === placeOf(fields)) return null;
+    if (ownKey !== null && existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields)) return null;
     await collector.ensureFresh(freshMs, waitMs);
     // Identically configured sites can use the same private addresses.
-    const [member, twin] = others.filter(
+    const [member, duplicate] = others.filter(
       ({ key, addresses }) =>
         this.#originalOf(key) === null &&
         addresses.some(({ port }) => port === fields.port) &&
         collector.records(key)?.nodes.some(({ ip }) => ip === host) === true,
     );
-    return member === undefined || twin !== undefined ? null : toRecord(member.key);
+    return member === undefined || duplicate !== undefined ? null : toRecord(member.key);
   }
 
   /** Returns the record for an endpoint that adds a new cluster. */
   async #added(
-    known: PluginRecord | null,
+    existing: PluginRecord | null,
     fields: PluginProxmox,
-    given: PushedSecrets,
+    provided: EndpointSecrets,
   ): Promise<PluginRecord> {
     const { vault, added, collector, clock } = this.#options;
-    const isSamePlace = known !== null && placeOf(known.fields) === placeOf(fields);
-    const before = isSamePlace ? secretsOf(known, vault) : null;
-    const isNew = credentialOf(fields.username, given) !== null;
-    const secrets = isNew ? given : before;
+    const isSameAddress = existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
+    const before = isSameAddress ? secretsOf(existing, vault) : null;
+    const isNew = credentialOf(fields.username, provided) !== null;
+    const secrets = isNew ? provided : before;
     if (vault === null)
       throw new RegistrationError(
         pluginBackendMessages.clusterNotConfigured({
@@ -184,22 +184,22 @@ export class PluginEndpoints {
     if (secrets === null)
       throw new RegistrationError(pluginBackendMessages.credentialsRequired({ name: fields.name }));
     const isUnchanged =
-      known?.isAdded === true && before !== null && deepEqual(withoutGaps(before), withoutGaps(secrets));
+      existing?.isAdded === true && before !== null && deepEqual(withoutEmptyValues(before), withoutEmptyValues(secrets));
     const record: PluginRecord = {
       kind: 'proxmox',
-      id: known?.id ?? 0,
-      cluster: this.#ownCluster(known) ?? (await this.#freeKey(fields.name)),
+      id: existing?.id ?? 0,
+      cluster: this.#ownCluster(existing) ?? (await this.#freeKey(fields.name)),
       isAdded: true,
       fields,
-      sealed: isUnchanged ? known.sealed : vault.seal(JSON.stringify(withoutGaps(secrets)), placeOf(fields)),
+      sealed: isUnchanged ? existing.sealed : vault.seal(JSON.stringify(withoutEmptyValues(secrets)), credentialScopeOf(fields)),
     };
     if (isUnchanged || fields.enabled === false) return record;
     // A second address of a known cluster can be detected only after both have been polled.
     const key = record.cluster ?? '';
-    added.trial = key;
+    added.probingKey = key;
     added.open(record);
     const compare = async (): Promise<void> => {
-      for (let round = 0; round < roundsToKnow && this.#originalOf(key) === null; round += 1)
+      for (let round = 0; round < identificationPolls && this.#originalOf(key) === null; round += 1)
         await collector.refresh();
     };
     await withLimit(compare(), clock, waitMs);
@@ -208,8 +208,8 @@ export class PluginEndpoints {
   }
 
   /** Returns the key of the cluster that a record added, unless the configuration now contains that key. */
-  #ownCluster(known: PluginRecord | null): string | null {
-    const key = known?.isAdded === true ? known.cluster : null;
+  #ownCluster(existing: PluginRecord | null): string | null {
+    const key = existing?.isAdded === true ? existing.cluster : null;
     return key !== null && this.#options.clusters.configured.has(key) ? null : key;
   }
 
@@ -235,15 +235,15 @@ export class PluginEndpoints {
 
   /** Returns the ID from a previous backend, or else the endpoint's NetBox ID, or else the next free ID. */
   async #newId({ cluster, fields }: PluginRecord): Promise<number> {
-    const { clusters, formerId, clock } = this.#options;
+    const { clusters, previousId, clock } = this.#options;
     const taken = new Set((await this.#options.store.list('proxmox')).map(({ id }) => id));
     const reader = clusters.readers.find(({ key }) => key === cluster);
-    let former: number | null = null;
+    let previous: number | null = null;
     const lookUp = async (): Promise<void> => {
-      if (reader !== undefined) former = await formerId(await reader.name());
+      if (reader !== undefined) previous = await previousId(await reader.name());
     };
     await withLimit(lookUp(), clock, waitMs);
-    const free = [former, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
+    const free = [previous, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
     return free ?? Math.max(0, ...taken) + 1;
   }
 }
@@ -254,6 +254,6 @@ export function netboxIdOf(name: string): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
-function withoutGaps(secrets: PushedSecrets): PushedSecrets {
+function withoutEmptyValues(secrets: EndpointSecrets): EndpointSecrets {
   return Object.fromEntries(Object.entries(secrets).filter(([, value]) => value != null && value !== ''));
 }

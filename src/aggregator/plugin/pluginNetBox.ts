@@ -21,14 +21,14 @@ export interface PluginNetBoxOptions {
 export interface RegisteredNetBox {
   readonly config: ResolvedNetBox;
   /** The reason why its token is unavailable, or `null` if it is available. */
-  readonly fault: string | null;
+  readonly error: string | null;
 }
 
 /** The ID of the only NetBox row. The plugin does not work with a backend that has two. */
-const onlyId = 1;
+const singletonId = 1;
 
 /** Stores the address and token of the NetBox whose plugin uses this aggregator. */
-export class PluginNetBoxPlace {
+export class PluginNetBoxRegistration {
   readonly #options: PluginNetBoxOptions;
 
   constructor(options: PluginNetBoxOptions) {
@@ -40,27 +40,27 @@ export class PluginNetBoxPlace {
   }
 
   /** Saves the fields that the plugin sends, and keeps the others. */
-  async save(pushed: Partial<PluginNetBox>, by: Registrant): Promise<PluginRecord> {
+  async save(submitted: Partial<PluginNetBox>, registrant: Registrant): Promise<PluginRecord> {
     const { store, vault } = this.#options;
-    const known = await this.find();
-    const { token, token_key: tokenKey, ...rest } = pushed;
-    const fields = pluginNetBoxSchema.safeParse({ ...known?.fields, ...rest }).data;
+    const existing = await this.find();
+    const { token, token_key: tokenKey, ...rest } = submitted;
+    const fields = pluginNetBoxSchema.safeParse({ ...existing?.fields, ...rest }).data;
     if (fields === undefined)
       throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
-    const before = known === null ? null : this.#tokenOf(known);
-    const isSamePlace = known !== null && urlOf(pluginNetBoxSchema.parse(known.fields)) === url;
-    const given = tokenText(token, tokenKey) ?? (isSamePlace ? before : null);
-    const record = { kind: 'netbox', id: onlyId, cluster: null, isAdded: false, fields } as const;
+    const before = existing === null ? null : this.#tokenOf(existing);
+    const isSameAddress = existing !== null && urlOf(pluginNetBoxSchema.parse(existing.fields)) === url;
+    const provided = tokenText(token, tokenKey) ?? (isSameAddress ? before : null);
+    const record = { kind: 'netbox', id: singletonId, cluster: null, isAdded: false, fields } as const;
     const save = async (sealed: string | null): Promise<PluginRecord> => {
       const next = { ...record, sealed };
-      if (!deepEqual(next, known)) await store.save(next, by);
+      if (!deepEqual(next, existing)) await store.save(next, registrant);
       return next;
     };
     if (this.#configuredAt(url) !== null) return save(null);
     if (vault === null) throw new RegistrationError(pluginBackendMessages.netboxNotConfigured({ url }));
-    if (given === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
-    return save(isSamePlace && given === before ? known.sealed : vault.seal(given, url));
+    if (provided === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
+    return save(isSameAddress && provided === before ? existing.sealed : vault.seal(provided, url));
   }
 
   /** Whether its token can be decrypted with the configured key. */
@@ -76,7 +76,7 @@ export class PluginNetBoxPlace {
     const fields = pluginNetBoxSchema.parse(record.fields);
     const url = urlOf(fields);
     const configured = this.#configuredAt(url);
-    if (configured !== null) return { config: configured, fault: null };
+    if (configured !== null) return { config: configured, error: null };
     const token = this.#tokenOf(record);
     if (token !== null) this.#options.onSecret(token);
     const config = netboxConfigSchema.parse({
@@ -85,8 +85,8 @@ export class PluginNetBoxPlace {
       verifyTls: fields.verify_ssl !== false,
     });
     return {
-      config: { ...resolveNetBox(config, () => token ?? ''), readsPluginChoices: true },
-      fault: token === null ? pluginBackendMessages.tokenUnreadable({ url }) : null,
+      config: { ...resolveNetBox(config, () => token ?? ''), readsSyncOptions: true },
+      error: token === null ? pluginBackendMessages.tokenUnreadable({ url }) : null,
     };
   }
 
@@ -98,7 +98,7 @@ export class PluginNetBoxPlace {
   async resolve(): Promise<ResolvedNetBox> {
     const netbox = await this.registered();
     if (netbox === null) throw new RegistrationError(pluginBackendMessages.netboxNotRegistered());
-    if (netbox.fault !== null) throw new RegistrationError(netbox.fault);
+    if (netbox.error !== null) throw new RegistrationError(netbox.error);
     return netbox.config;
   }
 

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 
 /** An endpoint's address as the plugin sends it. */
-export interface PushedPlace {
+export interface EndpointAddress {
   readonly domain?: string | null | undefined;
   readonly ip_address?: string | null | undefined;
   readonly port: number;
@@ -11,7 +11,7 @@ export interface PushedPlace {
  * Returns an endpoint's host, or `null` if it is invalid. The domain takes precedence, because NetBox sends a
  * loopback IP address when it has none.
  */
-export function hostOf({ domain, ip_address: address }: PushedPlace): string | null {
+export function hostOf({ domain, ip_address: address }: EndpointAddress): string | null {
   const written = [domain, address].map((text) => text?.trim() ?? '').find((text) => text !== '') ?? '';
   const host = written
     .replace(/\/\d+$/, '')

@@ -3,18 +3,18 @@ import { parsePveToken, pveTokenText } from '../../contract/pveToken.ts';
 import type { EndpointCredential } from '../config.ts';
 
 /** The credentials that the plugin sends, except for the user name. */
-export type PushedSecrets = Pick<PluginProxmox, 'password' | 'token_name' | 'token_value'>;
+export type EndpointSecrets = Pick<PluginProxmox, 'password' | 'token_name' | 'token_value'>;
 
 /** Returns the API token, or else the password. Returns `null` if neither is complete. */
-export function credentialOf(username: string, secrets: PushedSecrets): EndpointCredential | null {
+export function credentialOf(username: string, secrets: EndpointSecrets): EndpointCredential | null {
   const { password, token_name: name, token_value: value } = secrets;
-  if (isGiven(name) && isGiven(value)) {
+  if (isNonEmpty(name) && isNonEmpty(value)) {
     const token = parsePveToken(`${name.includes('!') ? name : `${username}!${name}`}=${value}`);
     return token === null ? null : { kind: 'token', token: pveTokenText(token) };
   }
-  return isGiven(password) ? { kind: 'password', username, password } : null;
+  return isNonEmpty(password) ? { kind: 'password', username, password } : null;
 }
 
-function isGiven(text: string | null | undefined): text is string {
+function isNonEmpty(text: string | null | undefined): text is string {
   return text !== undefined && text !== null && text !== '';
 }

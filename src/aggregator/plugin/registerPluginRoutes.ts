@@ -67,7 +67,7 @@ export function registerPluginRoutes(
   });
   // Every job starts with this request, and the plugin writes its own records before the first stage.
   const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
-    plugin.stages.noteNewJob();
+    plugin.stages.startNewJob();
     return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
   };
   registrar.route(pluginRoutes.registerNetBox, saveNetBox);
@@ -81,10 +81,10 @@ export function registerPluginRoutes(
 
   for (const route of [pluginRoutes.setUpStatus, pluginRoutes.repairSetUp])
     registrar.route(route, async () => {
-      const fault = await plugin.whyNetBoxFails();
+      const error = await plugin.checkNetBox();
       return {
-        ok: fault === null,
-        detail: fault ?? pluginBackendMessages.tokenAccepted(),
+        ok: error === null,
+        detail: error ?? pluginBackendMessages.tokenAccepted(),
       };
     });
 
@@ -96,16 +96,16 @@ export function registerPluginRoutes(
   ): Promise<T[]> => {
     const keys = new Set((await registrar.select(request, query)).map(({ key }) => key));
     const readers = plugin.clusters.readers.filter(({ key }) => keys.has(key));
-    const answers = await Promise.allSettled(readers.map(fetch));
-    const good = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-    const [bad] = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason] : []));
-    if (good.length === 0 && bad !== undefined)
+    const responses = await Promise.allSettled(readers.map(fetch));
+    const successes = responses.flatMap((action) => (action.status === 'fulfilled' ? [action.value] : []));
+    const [firstError] = responses.flatMap((action) => (action.status === 'rejected' ? [action.reason] : []));
+    if (successes.length === 0 && firstError !== undefined)
       throw ReplyError.application(
         502,
         pluginBackendMessages.noResponse({ clusters: [...keys].join(', ') }),
-        bad instanceof Error ? bad.message : null,
+        firstError instanceof Error ? firstError.message : null,
       );
-    return good;
+    return successes;
   };
   registrar.route(pluginRoutes.proxmoxVersion, ({ query }, request) =>
     queryEach(request, query, async (reader) => ({
@@ -151,9 +151,9 @@ function toNetBoxRow({ id, fields }: PluginRecord): PluginNetBoxRow {
   return { ...pluginNetBoxSchema.parse(fields), id, enabled: fields.enabled !== false };
 }
 
-async function mapRegistrationErrors<T>(answer: () => Promise<T>): Promise<T> {
+async function mapRegistrationErrors<T>(action: () => Promise<T>): Promise<T> {
   try {
-    return await answer();
+    return await action();
   } catch (error) {
     if (!(error instanceof RegistrationError)) throw error;
     throw error.code === 'unknown'

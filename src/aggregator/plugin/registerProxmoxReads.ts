@@ -8,7 +8,7 @@ import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
 /** Selects a cluster by the name or ID of its registered endpoint. */
-interface Choice {
+interface EndpointSelector {
   readonly name?: string | undefined;
   readonly target_name?: string | undefined;
   readonly proxmox_endpoint_ids?: string | undefined;
@@ -19,25 +19,25 @@ interface Choice {
  * times.
  */
 export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin): void {
-  const readerOf = async (choice: Choice, node: string): Promise<PveClusterReader> => {
+  const readerOf = async (selector: EndpointSelector, node: string): Promise<PveClusterReader> => {
     const clusters = await plugin.endpoints.clustersById();
-    const endpointName = choice.target_name ?? choice.name;
-    const numbers =
+    const endpointName = selector.target_name ?? selector.name;
+    const ids =
       endpointName === undefined
-        ? (choice.proxmox_endpoint_ids ?? '').split(',').map(Number)
+        ? (selector.proxmox_endpoint_ids ?? '').split(',').map(Number)
         : (await plugin.endpoints.list()).filter(({ fields }) => fields.name === endpointName).map(({ id }) => id);
-    const keys = new Set(numbers.map((id) => clusters.get(id)));
+    const keys = new Set(ids.map((id) => clusters.get(id)));
     const named = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const [reader, ...others] = named.length > 1 ? await plugin.withNode(named, node) : named;
     if (reader !== undefined && others.length === 0) return reader;
     throw ReplyError.application(422, pluginBackendMessages.endpointAmbiguous({ node }));
   };
   const read = async (
-    choice: Choice,
+    selector: EndpointSelector,
     node: string,
     ...parts: readonly (string | number)[]
   ): Promise<unknown> => {
-    const reader = await readerOf(choice, node);
+    const reader = await readerOf(selector, node);
     const path = ['nodes', node, ...parts].map((part) => `/${encodeURIComponent(part)}`).join('');
     try {
       // Cloud-init settings may contain secrets.

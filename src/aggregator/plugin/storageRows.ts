@@ -12,15 +12,15 @@ type Row = Readonly<Record<string, unknown>>;
 export function storageRows(cluster: string, configured: unknown, resources: unknown): Row[] {
   const sizes = rowsOf(resources).filter(({ type }) => type === 'storage');
   return rowsOf(configured).flatMap((storage) => {
-    const own = sizes.filter((row) => row.storage === storage.storage && Number(row.maxdisk) > 0);
+    const matching = sizes.filter((row) => row.storage === storage.storage && Number(row.maxdisk) > 0);
     // A shared storage is the same on all nodes. A local one exists once per node.
-    const counted = own.some(({ shared }) => Number(shared) === 1) ? own.slice(0, 1) : own;
+    const counted = matching.some(({ shared }) => Number(shared) === 1) ? matching.slice(0, 1) : matching;
     if (counted.length === 0) return [];
     const sum = (field: string): number => counted.reduce((total, row) => total + Number(row[field] ?? 0), 0);
     return [{ ...storage, cluster, total: sum('maxdisk'), used: sum('disk') }];
   });
 }
 
-function rowsOf(answer: unknown): Row[] {
-  return Array.isArray(answer) ? answer.filter(isRecord) : [];
+function rowsOf(response: unknown): Row[] {
+  return Array.isArray(response) ? response.filter(isRecord) : [];
 }

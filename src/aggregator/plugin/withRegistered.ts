@@ -1,8 +1,8 @@
 import type { ResolvedConfig } from '../config.ts';
 import type { PluginRepository } from '../store/pluginRecord.ts';
-import { isRead, secretsOf, toCluster } from './addedClusters.ts';
+import { isActiveAddedCluster, secretsOf, toCluster } from './addedClusters.ts';
 import type { CredentialVault } from './credentialVault.ts';
-import { PluginNetBoxPlace } from './pluginNetBox.ts';
+import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 
 /**
  * Adds the clusters and the NetBox that the plugin registered to a configuration, for CLI commands. The configuration
@@ -20,13 +20,13 @@ export async function withRegistered(
     config.clusters.flatMap(({ endpoints }) => endpoints.map(({ url }) => new URL(url).host)),
   );
   const added = (await store.list('proxmox'))
-    .filter(isRead)
+    .filter(isActiveAddedCluster)
     .map((record) => toCluster(record, secretsOf(record, vault)))
     .filter(
       ({ name, endpoints }) => !names.has(name) && !endpoints.some(({ url }) => hosts.has(new URL(url).host)),
     );
   // The token is redacted later, with the configuration's other secrets.
-  const registered = new PluginNetBoxPlace({ store, vault, configured: null, onSecret: () => undefined });
+  const registered = new PluginNetBoxRegistration({ store, vault, configured: null, onSecret: () => undefined });
   return {
     ...config,
     clusters: [...config.clusters, ...added],

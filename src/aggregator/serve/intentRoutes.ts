@@ -38,7 +38,7 @@ interface PluginChanges {
 
 /** Handles the deletions that users requested in NetBox. */
 interface NetBoxDeletions {
-  carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution>;
+  execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution>;
   markPending(target: DeletionTarget, actor: IntentActor): Promise<number>;
   withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null>;
 }
@@ -308,7 +308,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       if (options.pluginDeletions !== undefined && isPluginKey(identityOf(request)))
-        return options.pluginDeletions.carryOut(params.id, body, actor);
+        return options.pluginDeletions.execute(params.id, body, actor);
       const record = await intent.executor.execute(params.id, actor, body);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }),

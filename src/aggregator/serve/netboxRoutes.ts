@@ -1,6 +1,6 @@
 import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
-import { NetBoxRunFailure } from '../netbox/netboxRun.ts';
-import { NetBoxBusy, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
+import { NetBoxRunError } from '../netbox/netboxRun.ts';
+import { NetBoxBusyError, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
@@ -47,7 +47,7 @@ export function registerNetBoxRoutes(
         startedBy: identityOf(request).actor,
       });
     } catch (error) {
-      if (error instanceof NetBoxBusy)
+      if (error instanceof NetBoxBusyError)
         throw ReplyError.rejection(409, 'netbox_busy', apiErrorMessages.netboxBusy());
       throw error;
     }
@@ -61,7 +61,7 @@ async function explained<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;
   } catch (error) {
-    if (error instanceof NetBoxRunFailure) throw ReplyError.application(502, error.message);
+    if (error instanceof NetBoxRunError) throw ReplyError.application(502, error.message);
     throw error;
   }
 }

@@ -12,12 +12,12 @@ const secret = z.string().max(4_096).nullable().optional();
 const port = z.number().int().min(1).max(65_535);
 
 /** The domain takes precedence over the IP address. */
-const place = { ip_address: optionalText, domain: optionalText };
+const address = { ip_address: optionalText, domain: optionalText };
 
 /** A Proxmox endpoint in NetBox. The name ends in `(nb:ID)`, which the plugin uses to recognize its endpoints. */
 export const pluginProxmoxSchema = z.object({
   name: text.min(1),
-  ...place,
+  ...address,
   port,
   username: text.min(1),
   /** Either a password, or an API token's name (without the user) and secret. */
@@ -46,7 +46,7 @@ export const pluginProxmoxChangeSchema = pluginProxmoxSchema.partial();
 /** NetBox's own address and token. */
 export const pluginNetBoxSchema = z.object({
   name: text.min(1),
-  ...place,
+  ...address,
   port,
   /** Also selects HTTPS, as port 443 does. */
   verify_ssl: z.boolean().optional(),

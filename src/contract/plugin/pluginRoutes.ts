@@ -15,9 +15,9 @@ const anyQuery = z.object({});
 const row = z.strictObject({ id: z.coerce.number().int().min(0) });
 
 /** All of these routes require the NetBox plugin's key. */
-const forPlugin = { keyless: false, permission: 'netbox_plugin' } as const;
+const pluginRouteDefaults = { keyless: false, permission: 'netbox_plugin' } as const;
 
-const setUpSchema = z.object({ ok: z.boolean(), detail: z.string() });
+const setupStatusSchema = z.object({ ok: z.boolean(), detail: z.string() });
 
 const pendingDeletionSchema = deletionTargetSchema
   .pick({ vmid: true, node: true, kind: true })
@@ -29,7 +29,7 @@ export const pluginRoutes = {
   pluginEndpoints: route({
     method: 'GET',
     path: '/proxmox/endpoints',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Lists the Proxmox endpoints that NetBox registered',
     params: noParams,
     query: anyQuery,
@@ -38,7 +38,7 @@ export const pluginRoutes = {
   pluginEndpoint: route({
     method: 'GET',
     path: '/proxmox/endpoints/{id}',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Returns one registered Proxmox endpoint',
     params: row,
     query: anyQuery,
@@ -47,7 +47,7 @@ export const pluginRoutes = {
   registerEndpoint: route({
     method: 'POST',
     path: '/proxmox/endpoints',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Registers a Proxmox endpoint from NetBox under a permanent ID',
     params: noParams,
     query: anyQuery,
@@ -57,7 +57,7 @@ export const pluginRoutes = {
   changeEndpoint: route({
     method: 'PUT',
     path: '/proxmox/endpoints/{id}',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Updates the given fields of a Proxmox endpoint',
     params: row,
     query: anyQuery,
@@ -67,7 +67,7 @@ export const pluginRoutes = {
   pluginNetBox: route({
     method: 'GET',
     path: '/netbox/endpoint',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Returns the registered NetBox, without its token',
     params: noParams,
     query: anyQuery,
@@ -76,7 +76,7 @@ export const pluginRoutes = {
   registerNetBox: route({
     method: 'POST',
     path: '/netbox/endpoint',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Registers the address and token of NetBox, replacing any earlier registration',
     params: noParams,
     query: anyQuery,
@@ -86,7 +86,7 @@ export const pluginRoutes = {
   changeNetBox: route({
     method: 'PUT',
     path: '/netbox/endpoint/{id}',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Updates the given fields of the registered NetBox',
     params: row,
     query: anyQuery,
@@ -96,7 +96,7 @@ export const pluginRoutes = {
   encryptionStatus: route({
     method: 'GET',
     path: '/admin/encryption/status',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary:
       'Reports whether the stored credentials can be decrypted, which NetBox checks before rotating its own key',
     params: noParams,
@@ -111,25 +111,25 @@ export const pluginRoutes = {
   setUpStatus: route({
     method: 'GET',
     path: '/extras/bootstrap-status',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Checks that the registered NetBox is reachable, accepts the token and has a supported version',
     params: noParams,
     query: anyQuery,
-    reply: setUpSchema,
+    reply: setupStatusSchema,
   }),
   repairSetUp: route({
     method: 'POST',
     path: '/extras/custom-fields/reconcile',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Checks NetBox before a repair, after which the next sync creates missing custom fields',
     params: noParams,
     query: anyQuery,
-    reply: setUpSchema,
+    reply: setupStatusSchema,
   }),
   tagPendingDeletion: route({
     method: 'PUT',
     path: '/intent/tag-pending-deletion',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Files an approval request for a deletion that was requested in NetBox, which tags the guest',
     params: noParams,
     query: anyQuery,
@@ -139,7 +139,7 @@ export const pluginRoutes = {
   untagPendingDeletion: route({
     method: 'PUT',
     path: '/intent/untag-pending-deletion',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Withdraws that approval request, which removes the tag',
     params: noParams,
     query: anyQuery,
@@ -149,7 +149,7 @@ export const pluginRoutes = {
   proxmoxVersion: route({
     method: 'GET',
     path: '/proxmox/version',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Returns the Proxmox version of each cluster',
     params: noParams,
     query: z.object(selectorQuery.shape),
@@ -158,7 +158,7 @@ export const pluginRoutes = {
   proxmoxStorage: route({
     method: 'GET',
     path: '/proxmox/storage',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Lists the storages of each cluster with their size and usage',
     params: noParams,
     query: z.object(selectorQuery.shape),
@@ -167,7 +167,7 @@ export const pluginRoutes = {
   proxmoxSessions: route({
     method: 'GET',
     path: '/proxmox/sessions',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Lists the connection details of each cluster, without secrets',
     params: noParams,
     query: z.object(selectorQuery.shape),
@@ -176,7 +176,7 @@ export const pluginRoutes = {
   firewallSummary: route({
     method: 'GET',
     path: '/proxmox/firewall/summary',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Returns an empty list, because firewall rules are not synced',
     params: noParams,
     query: anyQuery,
@@ -185,7 +185,7 @@ export const pluginRoutes = {
   cpuModels: route({
     method: 'GET',
     path: '/proxmox/datacenter/cpu-models',
-    ...forPlugin,
+    ...pluginRouteDefaults,
     summary: 'Returns an empty list, because custom CPU models are not synced',
     params: noParams,
     query: anyQuery,

@@ -77,7 +77,7 @@ export const stagePaths = {
 } as const;
 export type StageName = keyof typeof stagePaths;
 
-const onStream = {
+const streamRouteDefaults = {
   method: 'GET',
   keyless: false,
   permission: 'netbox_plugin',
@@ -88,7 +88,7 @@ const onStream = {
 
 function stageRoute(name: StageName) {
   return route({
-    ...onStream,
+    ...streamRouteDefaults,
     path: `${stagePaths[name]}/stream`,
     summary: `Runs one sync stage (${name}) and reports its progress as server-sent events`,
     params: noParams,
@@ -100,9 +100,9 @@ export const stageRoutes = Object.fromEntries(
   (Object.keys(stagePaths) as StageName[]).map((name) => [name, stageRoute(name)]),
 ) as Record<StageName, ReturnType<typeof stageRoute>>;
 
-const oneVm = z.strictObject({ id: z.coerce.number().int().min(1) });
+const vmIdParams = z.strictObject({ id: z.coerce.number().int().min(1) });
 
-const partsOfVm = {
+const vmStagePaths = {
   'virtual-machines': '',
   'vm-disks': 'virtual-disks/',
   'vm-backups': 'backups/',
@@ -110,13 +110,13 @@ const partsOfVm = {
 } as const satisfies Partial<Record<StageName, string>>;
 
 /** The stage routes for a single VM, by its NetBox ID. */
-export const vmStageRoutes = (Object.keys(partsOfVm) as (keyof typeof partsOfVm)[]).map((stage) => ({
+export const vmStageRoutes = (Object.keys(vmStagePaths) as (keyof typeof vmStagePaths)[]).map((stage) => ({
   stage,
   route: route({
-    ...onStream,
-    path: `/virtualization/virtual-machines/{id}/${partsOfVm[stage]}create/stream`,
+    ...streamRouteDefaults,
+    path: `/virtualization/virtual-machines/{id}/${vmStagePaths[stage]}create/stream`,
     summary: 'Syncs one virtual machine to NetBox',
-    params: oneVm,
+    params: vmIdParams,
   }),
 }));
 
@@ -153,7 +153,7 @@ export const fullUpdateRoutes = {
     }),
   }),
   fullUpdateStream: route({
-    ...onStream,
+    ...streamRouteDefaults,
     path: '/full-update/stream',
     summary: 'Syncs all registered clusters to NetBox and reports its progress as server-sent events',
     params: noParams,

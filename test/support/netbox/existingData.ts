@@ -41,7 +41,7 @@ export async function settle(
 ): Promise<Update> {
   const first = await update(netbox, fleet, options);
   assert.deepEqual(
-    first.outcome?.failed.map(({ change, why }) => `${change.label}: ${why}`),
+    first.outcome?.failed.map(({ change, message: why }) => `${change.label}: ${why}`),
     [],
   );
   assert.deepEqual(first.plan.problems, []);

@@ -73,7 +73,7 @@ export function partsOf(vmid: number, over: Partial<GuestParts> = {}): GuestPart
         addresses: [`10.1.${Math.floor(vmid / 250)}.${(vmid % 250) + 1}/16`],
       },
     ],
-    inside: null,
+    agentInterfaces: null,
     cloudInit: null,
     searchDomain: null,
     hostName: `host-${vmid}`,

@@ -294,7 +294,7 @@ export class RandomHistory {
     const run = async (more: UpdateOptions) => {
       const result = await update(this.#netbox, fleet, { ...this.#options, ...more });
       assert.deepEqual(
-        result.outcome?.failed.map(({ change, why }) => `${change.key}: ${why}`),
+        result.outcome?.failed.map(({ change, message: why }) => `${change.key}: ${why}`),
         [],
       );
       assert.deepEqual(result.plan.problems, []);

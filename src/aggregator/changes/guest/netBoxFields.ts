@@ -2,9 +2,9 @@ import { redactFreeText } from '../../../base/freeText.ts';
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
-import { notesOf, saysNoNotes } from '../../../netbox/notes.ts';
-import { isOwnTag } from '../../../netbox/sharedObjects.ts';
+import { isNameOfGuest, defaultGuestName } from '../../../netbox/naming.ts';
+import { notesOf, isPlaceholderDescription } from '../../../netbox/notes.ts';
+import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { tagsIn } from './tags.ts';
 
@@ -32,7 +32,7 @@ export function inGuestTerms(
   const { netbox_name: called, cpu_total: cpus, notes_title: title, ...rest } = diff.payload;
   const { netbox_tags: tags, ...payload } = rest;
   const findings: PlanFinding[] = [];
-  const nameNow = live.name ?? live.hostname ?? namelessGuest(payload.vmid);
+  const nameNow = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
   if (called !== undefined && !isNameOfGuest(called, nameNow)) {
     if (guestNameSchema.safeParse(called).success) payload.name = called;
     else
@@ -61,13 +61,13 @@ export function inGuestTerms(
   const notes = live.description ?? null;
   // NetBox has the redacted title, or the original one if an earlier release wrote it.
   const titles = [notes, redactFreeText(notes ?? '')].map((text) => notesOf(text).title);
-  if (title !== undefined && !saysNoNotes(title) && !titles.includes(title)) {
+  if (title !== undefined && !isPlaceholderDescription(title) && !titles.includes(title)) {
     const [, ...others] = (notes ?? '').trim().split('\n');
     payload.description = [title, ...others].join('\n');
   }
   if (tags !== undefined) {
     const now = tagsIn((live.tags ?? '').toLowerCase());
-    payload.tags = tags.filter((tag) => !isOwnTag(tag) || now.includes(tag.toLowerCase()));
+    payload.tags = tags.filter((tag) => !isSyncTag(tag) || now.includes(tag.toLowerCase()));
   }
   return { diff: { ...diff, payload }, findings };
 }

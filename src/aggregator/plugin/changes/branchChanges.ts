@@ -46,18 +46,18 @@ export class BranchChanges {
 
   /** Returns the IDs of the VMs for which the plugin sends a change with this operation. */
   vmIds(op: string): number[] {
-    const own = this.#rows.filter((row) => row.object_type === objectTypes.vm);
+    const matching = this.#rows.filter((row) => row.object_type === objectTypes.vm);
     // The plugin treats a change of a VM's intent alone as an update of the VM.
     const byIntent = this.#rows
       .filter((row) => op === 'update' && row.object_type === objectTypes.intent)
       .map(ownerOf)
       .filter((id) => id !== null)
-      .filter((id) => !own.some((row) => row.object_id === id));
-    return [...new Set([...own.filter((row) => row.action === op).map((row) => row.object_id), ...byIntent])];
+      .filter((id) => !matching.some((row) => row.object_id === id));
+    return [...new Set([...matching.filter((row) => row.action === op).map((row) => row.object_id), ...byIntent])];
   }
 
   /** Returns the name that a VM had before the branch. */
-  formerName(vmId: number): string | null {
+  previousName(vmId: number): string | null {
     const name = this.#find(objectTypes.vm, vmId)?.original_data?.name;
     return typeof name === 'string' ? name : null;
   }

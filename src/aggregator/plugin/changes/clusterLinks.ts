@@ -6,7 +6,7 @@ import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 
 /** A Proxmox endpoint that the plugin registered with the aggregator. */
-export interface Registration {
+export interface EndpointRegistration {
   /** The aggregator's ID for the endpoint. */
   readonly id: number;
   /** Its NetBox ID, or `null` if its name does not contain one. */
@@ -22,13 +22,13 @@ const linkSchema = z.object({ endpoint: relationId, netbox_cluster: relationId }
 
 /** Maps NetBox VMs to the aggregator's clusters, and checks each endpoint's write setting in NetBox. */
 export class ClusterLinks {
-  readonly #registrations: readonly Registration[];
+  readonly #registrations: readonly EndpointRegistration[];
   readonly #endpoints: readonly z.infer<typeof endpointSchema>[] | null;
   readonly #links: readonly z.infer<typeof linkSchema>[];
 
   /** @param endpoints `null` if the token cannot view them */
   private constructor(
-    registrations: readonly Registration[],
+    registrations: readonly EndpointRegistration[],
     endpoints: readonly z.infer<typeof endpointSchema>[] | null,
     links: readonly z.infer<typeof linkSchema>[],
   ) {
@@ -38,7 +38,7 @@ export class ClusterLinks {
   }
 
   /** @param client must not read a branch, so that a branch cannot enable writes for itself */
-  static async read(client: NetBoxClient, registrations: readonly Registration[]): Promise<ClusterLinks> {
+  static async read(client: NetBoxClient, registrations: readonly EndpointRegistration[]): Promise<ClusterLinks> {
     const [endpoints, links] = await Promise.all([
       listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
         if (statusOf(error) === 404) return [];
@@ -84,8 +84,8 @@ export class ClusterLinks {
 
   /** @throws IntentRefusal unless NetBox has an enabled endpoint of this cluster that allows writes */
   requireWrites(cluster: string): void {
-    const own = this.#registrations.filter((one) => one.cluster === cluster && one.isEnabled);
-    if (own.length === 0)
+    const matching = this.#registrations.filter((candidate) => candidate.cluster === cluster && candidate.isEnabled);
+    if (matching.length === 0)
       throw new ChangeRejectedError(
         403,
         'endpoint_not_found',
@@ -97,7 +97,7 @@ export class ClusterLinks {
         'endpoint_writes_disabled',
         branchChangeMessages.endpointsForbidden({ cluster }),
       );
-    const rows = this.#endpoints.filter(({ id }) => own.some(({ netboxId }) => netboxId === id));
+    const rows = this.#endpoints.filter(({ id }) => matching.some(({ netboxId }) => netboxId === id));
     if (rows.length > 0 && rows.every((row) => row.allow_writes === false || row.enabled === false))
       throw new ChangeRejectedError(
         403,
@@ -109,7 +109,7 @@ export class ClusterLinks {
   /** Returns the key of an endpoint's cluster. An endpoint that is not registered gets a label that no cluster key can equal. */
   clusterOfEndpoint(netboxId: number): string {
     return (
-      this.#registrations.find((one) => one.netboxId === netboxId)?.cluster ??
+      this.#registrations.find((candidate) => candidate.netboxId === netboxId)?.cluster ??
       branchChangeMessages.netboxEndpoint({ id: netboxId })
     );
   }

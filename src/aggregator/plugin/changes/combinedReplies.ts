@@ -10,7 +10,7 @@ import { nameIn, vmidIn } from './matchVm.ts';
 /** Returns the verdict for a change that was rejected before planning. */
 export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
   return {
-    ...headOf(diff, index),
+    ...commonFields(diff, index),
     vmid: vmidIn(diff),
     verdict: finding.verdict,
     reason: finding.code,
@@ -113,7 +113,7 @@ export function combinePlans(
 export function rejectedRun(uuid: string, diffs: readonly IntentDiff[], rejection: ChangeRejectedError): IntentRun {
   const results = diffs.map(
     (diff, index): RunItem => ({
-      ...headOf(diff, index),
+      ...commonFields(diff, index),
       vmid: vmidIn(diff) ?? 0,
       status: 'failed',
       reason: rejection.reason,
@@ -126,13 +126,13 @@ export function rejectedRun(uuid: string, diffs: readonly IntentDiff[], rejectio
       ended_at: null,
     }),
   );
-  return { ...noRun, run_uuid: uuid, overall: 'failed', results };
+  return { ...emptyRun, run_uuid: uuid, overall: 'failed', results };
 }
 
 /** Combines the runs of several clusters into one reply. Their results must already carry the indexes of the request. */
 export function combineRuns(uuid: string, runs: readonly IntentRun[]): IntentRun {
   const [first, second] = runs;
-  if (first === undefined) return { ...noRun, run_uuid: uuid };
+  if (first === undefined) return { ...emptyRun, run_uuid: uuid };
   if (second === undefined) return first;
   const isDone = runs.every(({ state }) => state === 'done');
   const overall = runs.every((run) => run.overall === first.overall) ? first.overall : 'partial';
@@ -146,7 +146,7 @@ export function combineRuns(uuid: string, runs: readonly IntentRun[]): IntentRun
   };
 }
 
-const noRun: Omit<IntentRun, 'run_uuid'> = {
+const emptyRun: Omit<IntentRun, 'run_uuid'> = {
   state: 'done',
   overall: 'no_op',
   cluster: null,
@@ -158,7 +158,7 @@ const noRun: Omit<IntentRun, 'run_uuid'> = {
   results: [],
 };
 
-function headOf(diff: IntentDiff, index: number) {
+function commonFields(diff: IntentDiff, index: number) {
   const kind = readDiff(diff, index).kind ?? 'unknown';
   return {
     index,

@@ -50,13 +50,13 @@ async function complete(
   partsOf: (source: ChangeSource) => Promise<VmParts>,
   reserved: Set<number>,
 ): Promise<CompletedChange> {
-  if ('unread' in source)
+  if ('readError' in source)
     return {
       diff: asNetBoxMeans(diff),
       warnings:
         diff.op === 'delete' || diff.payload?.disk_gb != null
           ? []
-          : [branchChangeMessages.disksNotCompared({ cause: source.unread })],
+          : [branchChangeMessages.disksNotCompared({ cause: source.readError })],
     };
   const { vm, changes } = source;
   const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
@@ -64,12 +64,12 @@ async function complete(
   if (diff.op === 'delete') return { diff: { ...head, payload: { vmid: vmidOf(vm) } }, warnings: [] };
   const parts = await partsOf(source);
   // The plugin builds every update as if it were for a VM.
-  const given = withoutUnset(
+  const provided = withoutUnset(
     diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),
   );
   if (diff.op === 'create') {
     const nodes = (await resolver.probe(cluster).facts()).nodes.map(({ name }) => name);
-    const { payload, warnings } = completeCreation(given, { vm, kind, parts }, nodes);
+    const { payload, warnings } = completeCreation(provided, { vm, kind, parts }, nodes);
     payload.vmid ??=
       diff.desired_vmid ??
       vm.state?.proxmox_vm_id ??
@@ -78,10 +78,10 @@ async function complete(
   }
   const vmid = vmidOf(vm) ?? 0;
   const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
-  const { payload, notes, warnings } = completeUpdate(given, { vm, kind, parts, changes, live });
-  const meant = asNetBoxMeans({ ...head, payload: withoutUnset({ ...payload, vmid }) });
+  const { payload, notes, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
+  const normalized = asNetBoxMeans({ ...head, payload: withoutUnset({ ...payload, vmid }) });
   return {
-    diff: notes === null ? meant : { ...meant, payload: { ...meant.payload, description: notes } },
+    diff: notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },
     warnings,
   };
 }

@@ -23,17 +23,17 @@ const defaultBridge = 'vmbr0';
  * @throws IntentRefusal when NetBox does not determine the node
  */
 export function completeCreation(
-  given: Readonly<Payload>,
+  provided: Readonly<Payload>,
   { vm, kind, parts }: { readonly vm: NetBoxVm; readonly kind: GuestKind; readonly parts: VmParts },
   nodes: readonly string[],
 ): CompletedPayload {
   const warnings: string[] = [];
-  const isClone = given.template_vmid !== undefined;
-  const payload: Payload = { ...given, node: given.node ?? nodeOf(vm, nodes) };
-  if (given.disk_gb === undefined) Object.assign(payload, disksOf(given, vm, kind, parts.disks, warnings));
+  const isClone = provided.template_vmid !== undefined;
+  const payload: Payload = { ...provided, node: provided.node ?? nodeOf(vm, nodes) };
+  if (provided.disk_gb === undefined) Object.assign(payload, disksOf(provided, vm, kind, parts.disks, warnings));
   if (
     isClone &&
-    parts.interfaces.some((card) => (card.untagged_vlan ?? card.primary_mac_address ?? card.bridge) !== null)
+    parts.interfaces.some((nic) => (nic.untagged_vlan ?? nic.primary_mac_address ?? nic.bridge) !== null)
   )
     warnings.push(branchChangeMessages.cloneInterfaces());
   if (!isClone && parts.interfaces.length > 0) payload.nics = nicsOf(kind, parts.interfaces);
@@ -43,14 +43,14 @@ export function completeCreation(
 
 function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
   const host = device?.name?.split('.', 1)[0]?.toLowerCase();
-  const node = nodes.length === 1 ? nodes[0] : nodes.find((one) => one.toLowerCase() === host);
+  const node = nodes.length === 1 ? nodes[0] : nodes.find((candidate) => candidate.toLowerCase() === host);
   if (node !== undefined) return node;
   throw new ChangeRejectedError(422, 'node_missing', branchChangeMessages.nodeRequired({ vm: name }));
 }
 
 /** `disk_gb` is in the plugin's unit here, which is MB. */
 function disksOf(
-  given: Readonly<Payload>,
+  provided: Readonly<Payload>,
   vm: NetBoxVm,
   kind: GuestKind,
   disks: readonly NetBoxDisk[],
@@ -60,9 +60,9 @@ function disksOf(
   if (kind === 'lxc') {
     const root = disks.find(({ name }) => name === 'rootfs') ?? first;
     if (second !== undefined) warnings.push(branchChangeMessages.rootDiskOnly());
-    return given.rootfs === undefined ? { disk_gb: root?.size ?? vm.disk } : {};
+    return provided.rootfs === undefined ? { disk_gb: root?.size ?? vm.disk } : {};
   }
-  const isClone = given.template_vmid !== undefined;
+  const isClone = provided.template_vmid !== undefined;
   if (first === undefined) {
     if (vm.disk === null && !isClone) warnings.push(branchChangeMessages.noDisks());
     return { disk_gb: vm.disk };
@@ -76,9 +76,9 @@ function disksOf(
   return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: gibOfMb(size) })) };
 }
 
-function nicsOf(kind: GuestKind, cards: readonly NetBoxInterface[]): Payload[] {
-  const keys = keysFor(cards, 'net', isNicKey);
-  return cards.map(({ name, enabled, bridge, untagged_vlan: vlan, primary_mac_address: mac }, index) => ({
+function nicsOf(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {
+  const keys = keysFor(nics, 'net', isNicKey);
+  return nics.map(({ name, enabled, bridge, untagged_vlan: vlan, primary_mac_address: mac }, index) => ({
     key: keys[index],
     ...(kind === 'lxc' ? { name } : {}),
     bridge: bridge ?? defaultBridge,

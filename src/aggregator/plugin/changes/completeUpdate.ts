@@ -1,5 +1,5 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { notesOf, saysNoNotes, splitNotes } from '../../../netbox/notes.ts';
+import { notesOf, isPlaceholderDescription, splitNotes } from '../../../netbox/notes.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { gib } from '../../changes/guest/devices.ts';
@@ -40,13 +40,13 @@ const payloadFields = {
  * @throws IntentRefusal when a changed disk cannot be matched
  */
 export function completeUpdate(
-  given: Readonly<Payload>,
+  provided: Readonly<Payload>,
   context: UpdateContext,
 ): CompletedPayload & { readonly notes: string | null } {
   const { vm, parts, changes, live } = context;
   // The target node is where the guest was created. It may have migrated since.
-  const { node: _node, ...payload }: Payload = given;
-  const sent = splitNotes(typeof given.description === 'string' ? given.description : null);
+  const { node: _node, ...payload }: Payload = provided;
+  const sent = splitNotes(typeof provided.description === 'string' ? provided.description : null);
   if (changes !== null) {
     for (const [field, name] of Object.entries(payloadFields))
       if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
@@ -101,7 +101,7 @@ function changedDisk(
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
 function notesWith(notes: string | null, title: string, metadata: string | null): string | null {
   const now = splitNotes(notes);
-  const keepsTitle = title === '' || saysNoNotes(title) || title === notesOf(notes).title;
+  const keepsTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
   const block = metadata ?? now.metadata;
   if (keepsTitle && block === now.metadata) return null;
   const text = keepsTitle ? now.text : [title, ...now.text.split('\n').slice(1)].join('\n');

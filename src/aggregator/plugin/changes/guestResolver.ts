@@ -2,7 +2,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
+import { isNameOfGuest, defaultGuestName } from '../../../netbox/naming.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
@@ -13,12 +13,12 @@ import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { RegistrationError } from '../registrationRefusal.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
-import { ClusterLinks, type Registration } from './clusterLinks.ts';
+import { ClusterLinks, type EndpointRegistration } from './clusterLinks.ts';
 import { matchVm, nameIn, vmidIn } from './matchVm.ts';
 import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
 
 export interface GuestResolverOptions {
-  readonly registrations: readonly Registration[];
+  readonly registrations: readonly EndpointRegistration[];
   readonly clusterOf: (key: string) => IntentCluster | null;
   /** Opens a new client. Rejects with `RegistrationRefusal` when the plugin has registered no usable NetBox. */
   readonly openNetBox: () => Promise<NetBoxClient>;
@@ -44,7 +44,7 @@ export interface ResolvedChange {
   readonly diff: IntentDiff;
   readonly cluster: IntentCluster;
   /** The NetBox objects behind it, or why they could not be read. */
-  readonly source: ChangeSource | { readonly unread: string };
+  readonly source: ChangeSource | { readonly readError: string };
 }
 
 /** The information about a guest that is available without NetBox. */
@@ -94,27 +94,27 @@ export class GuestResolver implements Disposable {
     diffs: readonly IntentDiff[],
     origin: ChangeOrigin,
   ): Promise<(ResolvedChange | ChangeRejectedError)[]> {
-    const netbox = await orUnread(this.#readSources(diffs, origin));
+    const netbox = await orReadError(this.#readSources(diffs, origin));
     const results: (ResolvedChange | ChangeRejectedError)[] = [];
     for (const [index, diff] of diffs.entries()) {
       const resolving = async (): Promise<ResolvedChange> => {
-        const source = 'unread' in netbox ? null : (netbox.sources[index] ?? null);
+        const source = 'readError' in netbox ? null : (netbox.sources[index] ?? null);
         if (source instanceof ChangeRejectedError) throw source;
-        if (source !== null && 'links' in netbox) return this.#throughNetBox(diff, source, netbox.links);
+        if (source !== null && 'links' in netbox) return this.#resolveViaNetBox(diff, source, netbox.links);
         const name = nameIn(diff);
         const notFound =
           name === null
             ? branchChangeMessages.vmNotFound()
             : branchChangeMessages.namedVmNotFound({ vm: name });
-        const unread = 'unread' in netbox ? netbox.unread : notFound;
+        const readError = 'readError' in netbox ? netbox.readError : notFound;
         const node = diff.payload?.node ?? diff.proxmox_node;
         const hint = { vmid: vmidIn(diff), name, isNew: diff.op === 'create' };
-        const cluster = await this.withoutNetBox(
+        const cluster = await this.resolveWithoutNetBox(
           { ...hint, node: hint.isNew && typeof node === 'string' ? node : null },
-          unread,
+          readError,
         );
         if ('links' in netbox) netbox.links.requireWrites(cluster.key);
-        return { diff, cluster, source: { unread } };
+        return { diff, cluster, source: { readError } };
       };
       results.push(await orRejection(resolving()));
     }
@@ -131,22 +131,22 @@ export class GuestResolver implements Disposable {
     const cluster = this.#cluster(
       registration?.cluster ?? branchChangeMessages.endpointId({ id: endpointId }),
     );
-    const netbox = await orUnread(
+    const netbox = await orReadError(
       this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
     );
-    const notThere = (message: string): ChangeRejectedError =>
+    const notFound = (message: string): ChangeRejectedError =>
       new ChangeRejectedError(404, 'vm_not_found_in_cluster', message);
-    if ('unread' in netbox) {
-      if ((await this.withoutNetBox({ vmid }, netbox.unread)).key === cluster.key) return cluster;
-      throw notThere(branchChangeMessages.guestNotInCluster({ cluster: cluster.key, vmid }));
+    if ('readError' in netbox) {
+      if ((await this.resolveWithoutNetBox({ vmid }, netbox.readError)).key === cluster.key) return cluster;
+      throw notFound(branchChangeMessages.guestNotInCluster({ cluster: cluster.key, vmid }));
     }
     const [links, vms] = netbox;
-    const own = vms.filter((vm) => links.candidates(vm)?.includes(cluster.key) === true);
-    if (own.length === 0)
-      throw notThere(branchChangeMessages.guestNotInNetBox({ cluster: cluster.key, vmid }));
+    const matching = vms.filter((vm) => links.candidates(vm)?.includes(cluster.key) === true);
+    if (matching.length === 0)
+      throw notFound(branchChangeMessages.guestNotInNetBox({ cluster: cluster.key, vmid }));
     links.requireWrites(cluster.key);
     // The request does not identify which VM the button was on, so each of them must match the live guest.
-    for (const vm of own) await this.#requireSameGuest(cluster, vm, null);
+    for (const vm of matching) await this.#requireSameGuest(cluster, vm, null);
     return cluster;
   }
 
@@ -158,15 +158,15 @@ export class GuestResolver implements Disposable {
    * @throws IntentRefusal
    */
   async clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
-    const netbox = await orUnread(
+    const netbox = await orReadError(
       this.main().then((client) => Promise.all([this.#links(), readDeletedVm(client, target, requestId)])),
     );
-    if ('unread' in netbox) return this.withoutNetBox(target, netbox.unread);
+    if ('readError' in netbox) return this.resolveWithoutNetBox(target, netbox.readError);
     const [links, vm] = netbox;
     const key = this.#options.registrations.find(({ cluster }) => cluster === vm?.synced?.cluster)?.cluster;
     const cluster =
       key === undefined
-        ? await this.withoutNetBox(target, branchChangeMessages.requestWithoutCluster())
+        ? await this.resolveWithoutNetBox(target, branchChangeMessages.requestWithoutCluster())
         : this.#cluster(key);
     links.requireWrites(cluster.key);
     if (vm?.name != null) await this.#requireRecorded(cluster, target.vmid, { ...vm, name: vm.name });
@@ -180,10 +180,10 @@ export class GuestResolver implements Disposable {
    * @param unread the reason why NetBox could not be used
    * @throws IntentRefusal
    */
-  async withoutNetBox(hint: GuestHint, unread: string): Promise<IntentCluster> {
+  async resolveWithoutNetBox(hint: GuestHint, readError: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
     const reject = (why: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
-      new ChangeRejectedError(409, reason, branchChangeMessages.unresolved({ cause: unread, detail: why }));
+      new ChangeRejectedError(409, reason, branchChangeMessages.unresolved({ cause: readError, detail: why }));
     if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
@@ -273,7 +273,7 @@ export class GuestResolver implements Disposable {
     return { changes, client };
   }
 
-  async #throughNetBox(diff: IntentDiff, source: ChangeSource, links: ClusterLinks): Promise<ResolvedChange> {
+  async #resolveViaNetBox(diff: IntentDiff, source: ChangeSource, links: ClusterLinks): Promise<ResolvedChange> {
     const { vm, changes } = source;
     const key = links.clusterOf(vm, diff.op === 'create');
     links.requireWrites(key);
@@ -284,13 +284,13 @@ export class GuestResolver implements Disposable {
         throw new ChangeRejectedError(409, 'guest_missing', branchChangeMessages.vmidNotRecorded({ vm: vm.name }));
       if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
         throw new ChangeRejectedError(409, 'guest_ambiguous', branchChangeMessages.vmidConflict({ vm: vm.name }));
-      await this.#requireSameGuest(cluster, vm, changes?.formerName(vm.id) ?? null);
+      await this.#requireSameGuest(cluster, vm, changes?.previousName(vm.id) ?? null);
     }
     return { diff, cluster, source };
   }
 
-  #requireSameGuest(cluster: IntentCluster, vm: NetBoxVm, formerName: string | null): Promise<void> {
-    return this.#requireRecorded(cluster, vmidOf(vm) ?? 0, vm, [formerName, vm.state?.proxmox_vm_name]);
+  #requireSameGuest(cluster: IntentCluster, vm: NetBoxVm, previousName: string | null): Promise<void> {
+    return this.#requireRecorded(cluster, vmidOf(vm) ?? 0, vm, [previousName, vm.state?.proxmox_vm_name]);
   }
 
   /** Proxmox reuses VMIDs, so a guest with a name or UUID that NetBox never recorded for the VM may be another guest. */
@@ -305,7 +305,7 @@ export class GuestResolver implements Disposable {
     const uuid = parsePropertyString(live.values.smbios1 ?? '').pairs.get('uuid');
     const hasOtherUuid = synced?.uuid !== undefined && synced.uuid.toLowerCase() !== uuid?.toLowerCase();
     const names = [name, synced?.name, ...otherNames];
-    if (!hasOtherUuid && names.some((one) => one != null && isNameOfGuest(one, live.name))) return;
+    if (!hasOtherUuid && names.some((candidate) => candidate != null && isNameOfGuest(candidate, live.name))) return;
     throw new ChangeRejectedError(
       409,
       'guest_replaced',
@@ -328,7 +328,7 @@ export class GuestResolver implements Disposable {
       const guest = (await probe.facts()).guests.get(vmid);
       if (guest?.node == null) return null;
       const { values } = await probe.guestConfig(guest.node, guest.kind, vmid);
-      return { name: values.name ?? values.hostname ?? namelessGuest(vmid), values };
+      return { name: values.name ?? values.hostname ?? defaultGuestName(vmid), values };
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       throw new ChangeRejectedError(
@@ -350,7 +350,7 @@ export class GuestResolver implements Disposable {
 
   #cluster(key: string): IntentCluster {
     const { registrations, clusterOf } = this.#options;
-    const cluster = registrations.some((one) => one.cluster === key && one.isEnabled) ? clusterOf(key) : null;
+    const cluster = registrations.some((candidate) => candidate.cluster === key && candidate.isEnabled) ? clusterOf(key) : null;
     if (cluster !== null) return cluster;
     throw new ChangeRejectedError(
       403,
@@ -368,14 +368,14 @@ function mightHave(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint)
 }
 
 /** Resolves with the reason instead of rejecting when NetBox cannot be read. */
-export async function orUnread<T extends object>(
+export async function orReadError<T extends object>(
   pendingRead: Promise<T>,
-): Promise<T | { readonly unread: string }> {
+): Promise<T | { readonly readError: string }> {
   try {
     return await pendingRead;
   } catch (error) {
     if (!isNetBoxFailure(error) && !(error instanceof RegistrationError)) throw error;
-    return { unread: branchChangeMessages.netboxUnreadable({ reason: error.message.replace(/\.$/, '') }) };
+    return { readError: branchChangeMessages.netboxUnreadable({ reason: error.message.replace(/\.$/, '') }) };
   }
 }
 

@@ -6,14 +6,14 @@ import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
 /** Returns the name that a change carries. */
 export function nameIn({ name, payload }: IntentDiff): string | null {
-  const given = payload?.name ?? payload?.hostname ?? name;
-  return typeof given === 'string' ? given : null;
+  const provided = payload?.name ?? payload?.hostname ?? name;
+  return typeof provided === 'string' ? provided : null;
 }
 
 /** Returns the VMID that a change carries. */
 export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number | null {
-  const given = payload?.vmid ?? desired;
-  return typeof given === 'number' ? given : null;
+  const provided = payload?.vmid ?? desired;
+  return typeof provided === 'number' ? provided : null;
 }
 
 /**

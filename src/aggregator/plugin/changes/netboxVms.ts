@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { recordedOwnership } from '../../../netbox/ownership.ts';
-import { memoryOf } from '../../../netbox/present.ts';
+import { sourceInfoOf } from '../../../netbox/present.ts';
 import {
   ifAvailable,
   listRows,
@@ -103,7 +103,7 @@ export async function readDeletedVm(
   const rows = await ifAvailable(
     listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
   );
-  const row = rows?.findLast((one) => one[filter[0]] === filter[1] && one.vmid === vmid && one.node === node);
+  const row = rows?.findLast((candidate) => candidate[filter[0]] === filter[1] && candidate.vmid === vmid && candidate.node === node);
   return row === undefined
     ? null
     : { name: row.name, synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data) };
@@ -127,7 +127,7 @@ async function withLinks(
 /** Returns the guest that the sync recorded among a VM's custom fields. */
 function syncedGuestOf(customFields: unknown): SyncedGuest | null {
   const vm = { kind: 'vm', id: 0, row: { custom_fields: customFields } } as const;
-  const memory = memoryOf(vm);
+  const memory = sourceInfoOf(vm);
   const [, cluster, vmid] = /^(.+)\/(\d+)$/.exec(memory?.id ?? '') ?? [];
   return memory === null || cluster === undefined
     ? null

@@ -190,7 +190,7 @@ export class PluginChanges implements Disposable {
   async #link(item: RunItem, change: ResolvedChange | undefined, resolver: GuestResolver): Promise<string[]> {
     const { op, status, outcome, vmid, kind, node } = item;
     const exists = op === 'create' && (status === 'succeeded' || outcome === 'partly_done');
-    if (!exists || change === undefined || 'unread' in change.source || kind === 'unknown') return [];
+    if (!exists || change === undefined || 'readError' in change.source || kind === 'unknown') return [];
     try {
       const guest = { vmid: vmid ?? 0, kind, node: node ?? '' };
       await linkCreatedGuest(await resolver.netbox(), change.cluster.key, change.source.vm, guest);

@@ -86,10 +86,10 @@ export async function readVmParts(
   return (vmId) => ({
     disks: disks.filter((disk) => disk.virtual_machine === vmId),
     interfaces: interfaces
-      .filter((card) => card.virtual_machine === vmId)
-      .map((card) => ({
-        ...card,
-        bridge: bridges?.find((row) => row.vm_interface === card.id)?.proxbox_bridge?.name ?? null,
+      .filter((nic) => nic.virtual_machine === vmId)
+      .map((nic) => ({
+        ...nic,
+        bridge: bridges?.find((row) => row.vm_interface === nic.id)?.proxbox_bridge?.name ?? null,
       })),
     intent: intents?.find((intent) => intent.virtual_machine === vmId) ?? null,
   });

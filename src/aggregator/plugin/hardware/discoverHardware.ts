@@ -4,7 +4,7 @@ import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { type NodeRecord, readCredential, readNodeRecords } from './nodeRecords.ts';
 import { readHardware } from './readHardware.ts';
-import { SshFailure, withSshSession } from './sshSession.ts';
+import { SshError, withSshSession } from './sshSession.ts';
 import { HardwareWriter } from './writeHardware.ts';
 
 export interface DiscoveryOptions {
@@ -18,7 +18,7 @@ export interface DiscoveryOptions {
 }
 
 const nodeDeadlineMs = 60_000;
-const nodesAtOnce = 4;
+const maxConcurrentNodes = 4;
 
 /**
  * Reads the hardware of an endpoint's nodes over SSH and writes it to NetBox. Only nodes that have an SSH credential in the plugin
@@ -49,7 +49,7 @@ export async function discoverHardware(options: DiscoveryOptions): Promise<Stage
         result.updated += writer.updated;
       }
     };
-    await Promise.all(Array.from({ length: nodesAtOnce }, work));
+    await Promise.all(Array.from({ length: maxConcurrentNodes }, work));
   } catch (error) {
     if (!isNetBoxFailure(error)) throw error;
     warnings.push(hardwareDiscoveryMessages.nodesUnreadable({ reason: error.message }));
@@ -75,7 +75,7 @@ async function discoverNode(
       private_key: privateKey,
       known_host_fingerprint: fingerprint,
     } = credential;
-    const facts = await withSshSession(
+    const hardware = await withSshSession(
       { host, port, username, fingerprint, privateKey, password },
       AbortSignal.any([options.signal, AbortSignal.timeout(nodeDeadlineMs)]),
       (run) =>
@@ -84,10 +84,10 @@ async function discoverNode(
           nicNames: node.interfaces.map(({ name }) => name),
         }),
     );
-    await writer.save(node, facts, options.writesMacs);
-    return facts.errors;
+    await writer.save(node, hardware, options.writesMacs);
+    return hardware.errors;
   } catch (error) {
-    if (error instanceof SshFailure)
+    if (error instanceof SshError)
       return [hardwareDiscoveryMessages.sshFailed({ host, reason: error.message })];
     if (isNetBoxFailure(error))
       return [hardwareDiscoveryMessages.netboxFailed({ reason: error.message.replace(/\.$/, '') })];

@@ -92,8 +92,8 @@ export async function readNodeRecords(
     listRows(client, '/plugins/proxbox/proxmox-nodes/', nodeSchema),
     listRows(client, credentialsPath, z.object({ node: relationId })),
   ]);
-  const own = allNodes.filter(({ endpoint }) => endpoint === endpointId);
-  const ready = own.filter(({ id }) => credentials.some(({ node }) => node === id));
+  const matching = allNodes.filter(({ endpoint }) => endpoint === endpointId);
+  const ready = matching.filter(({ id }) => credentials.some(({ node }) => node === id));
   const ids = ready.flatMap(({ netbox_device: id }) => id ?? []);
   const [devices, states, allInterfaces] = await Promise.all([
     listRowsByIds(client, hardwarePaths.device, deviceSchema, 'id', ids),
@@ -106,14 +106,14 @@ export async function readNodeRecords(
     listRowsByIds(client, hardwarePaths.interfaceState, interfaceStateSchema, 'interface_id', interfaceIds),
   );
   const nodes = ready.flatMap(({ id, name, netbox_device: deviceId, ip_address: ip }): NodeRecord[] => {
-    const device = devices.find((one) => one.id === deviceId);
+    const device = devices.find((candidate) => candidate.id === deviceId);
     if (device === undefined) return [];
     const host = (device.primary_ip4?.address ?? device.primary_ip6?.address ?? ip)?.split('/', 1)[0] ?? null;
-    const cards = interfaces
-      .filter((card) => card.device === deviceId)
-      .map((card) => ({
-        ...card,
-        state: interfaceStates?.find((state) => state.interface === card.id) ?? null,
+    const nics = interfaces
+      .filter((nic) => nic.device === deviceId)
+      .map((nic) => ({
+        ...nic,
+        state: interfaceStates?.find((state) => state.interface === nic.id) ?? null,
       }));
     return [
       {
@@ -122,13 +122,13 @@ export async function readNodeRecords(
         host,
         device,
         state: states.find((state) => state.device === deviceId) ?? null,
-        interfaces: cards,
+        interfaces: nics,
       },
     ];
   });
   return {
     nodes,
-    skipped: own.filter(({ id }) => !nodes.some((node) => node.id === id)).map(({ name }) => name),
+    skipped: matching.filter(({ id }) => !nodes.some((node) => node.id === id)).map(({ name }) => name),
   };
 }
 

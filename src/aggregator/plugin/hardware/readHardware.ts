@@ -4,7 +4,7 @@ import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import type { RunCommand } from './sshSession.ts';
 
 /** A physical network interface. Values are `null` if not reported. */
-export interface NicFacts {
+export interface NicInfo {
   readonly name: string;
   readonly mac: string;
   /** `null` when ethtool could not be run. */
@@ -17,11 +17,11 @@ export interface NicFacts {
 }
 
 /** A node's hardware. Values are `null` if not reported. */
-export interface HardwareFacts {
+export interface HardwareInfo {
   readonly serial: string | null;
   readonly manufacturer: string | null;
   readonly product: string | null;
-  readonly nics: readonly NicFacts[];
+  readonly nics: readonly NicInfo[];
   /** One message for each command that failed. */
   readonly errors: readonly string[];
 }
@@ -42,7 +42,7 @@ const linkLine = /^\d+: ([A-Za-z0-9][\w.-]{0,14}): .*\blink\/ether ((?:[\da-f]{2
 export async function readHardware(
   run: RunCommand,
   { usesSudo, nicNames }: { readonly usesSudo: boolean; readonly nicNames: readonly string[] },
-): Promise<HardwareFacts> {
+): Promise<HardwareInfo> {
   const errors = new Map<string, string>();
   // The plugin's forced command accepts only the plain form. Other accounts need sudo, or lack /usr/sbin in their path.
   const output = async (command: string, prefix: string): Promise<string | null> => {
@@ -61,7 +61,7 @@ export async function readHardware(
   const asRoot = usesSudo ? 'sudo -n ' : '/usr/sbin/';
   const system = await output('dmidecode -t 1', asRoot);
   const chassis = await output('dmidecode -t 3', asRoot);
-  const nics: NicFacts[] = [];
+  const nics: NicInfo[] = [];
   for (const line of ((await output('ip -o link show', '/usr/sbin/')) ?? '').split('\n')) {
     const [, name, current] = linkLine.exec(line.slice(0, 1_000)) ?? [];
     if (
@@ -85,7 +85,7 @@ export async function readHardware(
   };
 }
 
-function linkOf(ethtool: string): NicFacts['link'] {
+function linkOf(ethtool: string): NicInfo['link'] {
   const megabits = /^(\d{1,7})Mb\/s$/.exec(fieldIn(ethtool, 'Speed') ?? '')?.[1];
   const detected = fieldIn(ethtool, 'Link detected');
   return {
@@ -97,7 +97,7 @@ function linkOf(ethtool: string): NicFacts['link'] {
 
 /** Returns the value of the first `Name: value` line. */
 function fieldIn(output: string | null, name: string): string | null {
-  const line = output?.split('\n').find((one) => one.trimStart().startsWith(`${name}:`));
+  const line = output?.split('\n').find((candidate) => candidate.trimStart().startsWith(`${name}:`));
   const value = plainText(line?.slice(line.indexOf(':') + 1).trim() ?? '', 250);
   return value === '' || placeholder.test(value) ? null : value;
 }

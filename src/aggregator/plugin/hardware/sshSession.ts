@@ -22,10 +22,10 @@ export interface CommandResult {
 export type RunCommand = (command: string) => Promise<CommandResult>;
 
 /** A failed SSH session. The message gives the reason and contains no secrets. */
-export class SshFailure extends Error {
+export class SshError extends Error {
   readonly code: 'hostKey' | 'login' | 'connection' | 'output';
 
-  constructor(code: SshFailure['code'], message: string) {
+  constructor(code: SshError['code'], message: string) {
     super(message);
     this.code = code;
   }
@@ -58,10 +58,10 @@ export async function withSshSession<T>(
     const client = new (await import('ssh2')).default.Client();
     let onAbort = (): void => undefined;
     const ended = new Promise<never>((_resolve, reject) => {
-      onAbort = () => reject(new SshFailure('connection', hardwareDiscoveryMessages.timeout()));
-      client.on('error', (error) => reject(toFailure(error)));
+      onAbort = () => reject(new SshError('connection', hardwareDiscoveryMessages.timeout()));
+      client.on('error', (error) => reject(toSshError(error)));
       client.on('close', () =>
-        reject(new SshFailure('connection', hardwareDiscoveryMessages.connectionClosed())),
+        reject(new SshError('connection', hardwareDiscoveryMessages.connectionClosed())),
       );
     });
     signal.addEventListener('abort', onAbort);
@@ -70,13 +70,13 @@ export async function withSshSession<T>(
       await Promise.race([ended, connect(client, target, algorithms, presented)]);
       return await Promise.race([ended, work((command) => exec(client, command))]);
     } catch (error) {
-      if (!(error instanceof SshFailure) || error.code !== 'hostKey') throw error;
+      if (!(error instanceof SshError) || error.code !== 'hostKey') throw error;
     } finally {
       signal.removeEventListener('abort', onAbort);
       client.destroy();
     }
   }
-  throw new SshFailure(
+  throw new SshError(
     'hostKey',
     hardwareDiscoveryMessages.hostKeyMismatch({
       fingerprint: presented[0] ?? hardwareDiscoveryMessages.noSupportedKey(),
@@ -113,16 +113,16 @@ function connect(
         },
       });
     } catch {
-      reject(new SshFailure('login', hardwareDiscoveryMessages.invalidPrivateKey()));
+      reject(new SshError('login', hardwareDiscoveryMessages.invalidPrivateKey()));
     }
   });
 }
 
-function toFailure({ message, level }: Error & { readonly level?: string }): SshFailure {
-  if (/host denied|no matching host key/i.test(message)) return new SshFailure('hostKey', message);
+function toSshError({ message, level }: Error & { readonly level?: string }): SshError {
+  if (/host denied|no matching host key/i.test(message)) return new SshError('hostKey', message);
   if (level === 'client-authentication')
-    return new SshFailure('login', hardwareDiscoveryMessages.loginRejected());
-  return new SshFailure('connection', hardwareDiscoveryMessages.connectionFailed({ reason: message }));
+    return new SshError('login', hardwareDiscoveryMessages.loginRejected());
+  return new SshError('connection', hardwareDiscoveryMessages.connectionFailed({ reason: message }));
 }
 
 function exec(client: Client, command: string): Promise<CommandResult> {
@@ -130,14 +130,14 @@ function exec(client: Client, command: string): Promise<CommandResult> {
     client.exec(command, (error, channel) => {
       if (error !== undefined)
         return reject(
-          new SshFailure('connection', hardwareDiscoveryMessages.commandRejected({ reason: error.message })),
+          new SshError('connection', hardwareDiscoveryMessages.commandRejected({ reason: error.message })),
         );
       const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
       let bytes = 0;
       const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
         bytes += chunk.length;
         if (bytes <= maxOutputBytes) chunks.push(chunk);
-        else reject(new SshFailure('output', hardwareDiscoveryMessages.outputTooLarge({ command })));
+        else reject(new SshError('output', hardwareDiscoveryMessages.outputTooLarge({ command })));
       };
       channel.on('data', collect(output.stdout));
       channel.stderr.on('data', collect(output.stderr));

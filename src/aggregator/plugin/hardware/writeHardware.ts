@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { hardwarePaths, type NodeRecord } from './nodeRecords.ts';
-import type { HardwareFacts } from './readHardware.ts';
+import type { HardwareInfo } from './readHardware.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -27,10 +27,10 @@ export class HardwareWriter {
   /** Writes the discovered values. Fields that the node did not report are left unchanged. */
   async save(
     { name: node, device, state, interfaces }: NodeRecord,
-    facts: HardwareFacts,
+    hardware: HardwareInfo,
     writesMacs: boolean,
   ): Promise<void> {
-    const { serial, manufacturer, product } = facts;
+    const { serial, manufacturer, product } = hardware;
     if (serial !== null && serial.length <= maxSerialLength && device.serial !== serial) {
       // The sync state has the last discovered serial number, which distinguishes it from one that a user entered.
       if (device.serial === null || device.serial === state?.hardware_chassis_serial)
@@ -47,39 +47,39 @@ export class HardwareWriter {
     };
     const reported = Object.fromEntries(Object.entries(chassis).filter(([, value]) => value !== null));
     await this.#upsert(hardwarePaths.deviceState, state, { device: device.id }, reported);
-    for (const { name, mac, link } of facts.nics) {
-      const card = interfaces.find((one) => one.name === name);
-      if (card === undefined) continue;
+    for (const { name, mac, link } of hardware.nics) {
+      const nic = interfaces.find((candidate) => candidate.name === name);
+      if (nic === undefined) continue;
       if (link !== null)
         await this.#upsert(
           hardwarePaths.interfaceState,
-          card.state,
-          { interface: card.id },
+          nic.state,
+          { interface: nic.id },
           {
             nic_speed_gbps: link.speedGbps,
             nic_duplex: link.duplex ?? '',
             nic_link: link.isUp,
           },
         );
-      if (writesMacs) await this.#writeMac(node, card, mac);
+      if (writesMacs) await this.#writeMac(node, nic, mac);
     }
   }
 
-  async #writeMac(node: string, card: NodeRecord['interfaces'][number], mac: string): Promise<void> {
-    const primary = card.primary_mac_address?.mac_address.toUpperCase() ?? null;
+  async #writeMac(node: string, nic: NodeRecord['interfaces'][number], mac: string): Promise<void> {
+    const primary = nic.primary_mac_address?.mac_address.toUpperCase() ?? null;
     if (primary !== null) {
       if (primary !== mac)
         this.warnings.push(
-          hardwareDiscoveryMessages.macPreserved({ node, nic: card.name, current: primary, discovered: mac }),
+          hardwareDiscoveryMessages.macPreserved({ node, nic: nic.name, current: primary, discovered: mac }),
         );
       return;
     }
-    const fields = { mac_address: mac, assigned_object_type: 'dcim.interface', assigned_object_id: card.id };
+    const fields = { mac_address: mac, assigned_object_type: 'dcim.interface', assigned_object_id: nic.id };
     const id =
-      card.mac_addresses.find((one) => one.mac_address.toUpperCase() === mac)?.id ??
+      nic.mac_addresses.find((candidate) => candidate.mac_address.toUpperCase() === mac)?.id ??
       (await this.#send('POST', hardwarePaths.mac, fields));
     if (id !== null)
-      await this.#send('PATCH', hardwarePaths.interface, { id: card.id, primary_mac_address: id });
+      await this.#send('PATCH', hardwarePaths.interface, { id: nic.id, primary_mac_address: id });
   }
 
   async #upsert(

@@ -4,7 +4,7 @@ import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNe
 import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
-import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
+import { SyncOptionsUnreadableError } from '../../netbox/pluginEndpoints.ts';
 import type { ClusterOrphans } from './goneNotices.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
@@ -37,13 +37,13 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
   const comparison = await compareWithNetBox({
     client,
     // A request includes the overwrite flags and sync modes of only its own cluster.
-    config: { ...request.netbox, readsPluginChoices: true },
+    config: { ...request.netbox, readsSyncOptions: true },
     fleet,
     changed: null,
     adopts: () => false,
     onProgress,
   }).catch((error: unknown) => {
-    if (error instanceof UnreadChoices) return null;
+    if (error instanceof SyncOptionsUnreadableError) return null;
     throw error;
   });
   if (comparison === null) return null;
@@ -57,12 +57,12 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
   const orphans = await confirmOrphans(plan.orphans, fleet.paths);
   const orphansOf = (key: string): ClusterOrphans => ({
     orphans: orphans.filter(({ cluster }) => cluster === key),
-    isSweepOn: endpoints.get(key)?.isSweepOn === true,
+    marksOrphans: endpoints.get(key)?.marksOrphans === true,
   });
   const part = new StagedPlan(plan).take((change) => {
     const stage = stageOf(change);
-    const isOfJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
-    return isOfJob && stage !== null && stages.includes(stage);
+    const belongsToJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
+    return belongsToJob && stage !== null && stages.includes(stage);
   });
   return {
     scope: { clusters, stages },

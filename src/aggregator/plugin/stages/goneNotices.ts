@@ -4,13 +4,13 @@ import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 /** The job log truncates lines at 600 characters. */
-const longestNames = 250;
+const maxNamesLength = 250;
 
 /** The orphaned VMs of one cluster. */
 export interface ClusterOrphans {
   readonly orphans: readonly OrphanedVm[];
   /** Whether _Delete orphan VMs_ is on in the plugin's settings. */
-  readonly isSweepOn: boolean;
+  readonly marksOrphans: boolean;
 }
 
 type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
@@ -21,27 +21,27 @@ type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
  */
 export class OrphanTracker {
   /** By NetBox and cluster. */
-  readonly #named = new Map<string, { readonly code: string | null; readonly job: string }>();
+  readonly #reported = new Map<string, { readonly code: string | null; readonly job: string }>();
 
   /** Whether this job should mark the orphans. */
-  isDue(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): boolean {
-    const named = this.#named.get(keyOf(requester));
-    if (!isSweepOn || named === undefined || requester.job === null) return false;
-    return named.job !== requester.job && named.code === sweepCodeOf(unmarkedOf(orphans));
+  shouldMark(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): boolean {
+    const reported = this.#reported.get(keyOf(requester));
+    if (!marksOrphans || reported === undefined || requester.job === null) return false;
+    return reported.job !== requester.job && reported.code === sweepCodeOf(unmarkedOf(orphans));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
-  report(requester: Requester, { orphans, isSweepOn }: ClusterOrphans): string[] {
+  report(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): string[] {
     const unmarked = unmarkedOf(orphans);
     this.forget(requester);
     if (unmarked.length === 0) return [];
     const sync = `proxbox-aggregator sync --cluster ${requester.cluster}`;
     const names = namesOf(unmarked);
-    if (names.length > longestNames)
+    if (names.length > maxNamesLength)
       return [syncStageMessages.manyOrphans({ count: unmarked.length, command: `${sync} --dry-run` })];
-    if (requester.job !== null) this.#named.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.job });
+    if (requester.job !== null) this.#reported.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.job });
     return [
-      isSweepOn && requester.job !== null
+      marksOrphans && requester.job !== null
         ? syncStageMessages.orphansToMark({ names })
         : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(orphans)}` }),
     ];
@@ -49,7 +49,7 @@ export class OrphanTracker {
 
   /** Requires the orphans to be reported again before they are marked, for example after a user removed the mark. */
   forget(requester: Requester): void {
-    this.#named.delete(keyOf(requester));
+    this.#reported.delete(keyOf(requester));
   }
 }
 

@@ -12,53 +12,53 @@ export const nextStageMs = 20_000;
 const lockWaitMs = 30 * 60_000;
 const lockPauseMs = 500;
 
-export interface JobHoldOptions<Memory> {
+export interface JobLockOptions<State> {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
-  readonly newMemory: () => Memory;
+  readonly createState: () => State;
   readonly clock: Clock;
 }
 
 /** The client of a locked NetBox, and the state that was collected under the lock. */
-export interface HeldNetBox<Memory> {
+export interface JobSession<Memory> {
   readonly client: NetBoxClient;
-  readonly memory: Memory;
+  readonly state: Memory;
 }
 
 /**
  * Keeps a NetBox locked between the stages of a job, and grants it to one stage at a time. A sync in between would
  * write the changes that the next stage has already planned, creating duplicates.
  */
-export class JobHold<Memory> implements Disposable {
-  readonly #options: JobHoldOptions<Memory>;
-  #held: (HeldNetBox<Memory> & { readonly place: string; readonly lock: Disposable }) | null = null;
+export class JobLock<Memory> implements Disposable {
+  readonly #options: JobLockOptions<Memory>;
+  #session: (JobSession<Memory> & { readonly sessionKey: string; readonly lock: Disposable }) | null = null;
   #isTaken = false;
   #isOutdated = false;
-  #lapse: Disposable | null = null;
+  #expiryTimer: Disposable | null = null;
 
-  constructor(options: JobHoldOptions<Memory>) {
+  constructor(options: JobLockOptions<Memory>) {
     this.#options = options;
   }
 
   /**
-   * Waits for the lock, which the caller holds until {@link leave}.
+   * Waits for the lock, which the caller holds until {@link release}.
    *
    * @param branch schema ID of the branch to read and write, or `null` for the main schema
    * @throws Error if another sync does not finish in time
    */
-  async take(
+  async acquire(
     netbox: ResolvedNetBox,
     branch: string | null,
     onWaiting: () => void,
     signal: AbortSignal,
-  ): Promise<HeldNetBox<Memory>> {
+  ): Promise<JobSession<Memory>> {
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + lockWaitMs;
     for (;;) {
-      const held = this.#isTaken ? null : this.#hold(netbox, branch);
-      if (held !== null) {
+      const session = this.#isTaken ? null : this.#tryAcquire(netbox, branch);
+      if (session !== null) {
         this.#isTaken = true;
-        this.#lapse?.dispose();
-        return held;
+        this.#expiryTimer?.dispose();
+        return session;
       }
       if (clock.monotonicMs() > untilMs) throw new Error(netboxSyncMessages.lockTimeout());
       onWaiting();
@@ -68,33 +68,33 @@ export class JobHold<Memory> implements Disposable {
   }
 
   /** Ends a stage. NetBox stays locked briefly if another stage may follow. */
-  leave(mayGoOn: boolean): void {
+  release(keepLock: boolean): void {
     this.#isTaken = false;
-    if (mayGoOn && this.#held !== null)
-      this.#lapse = this.#options.clock.setTimeout(() => this.dispose(), nextStageMs);
+    if (keepLock && this.#session !== null)
+      this.#expiryTimer = this.#options.clock.setTimeout(() => this.dispose(), nextStageMs);
     else this.dispose();
   }
 
   get isHeld(): boolean {
-    return this.#held !== null;
+    return this.#session !== null;
   }
 
   /** Discards the collected state before the next stage. */
-  outdate(): void {
+  invalidate(): void {
     this.#isOutdated = true;
   }
 
   dispose(): void {
-    this.#lapse?.dispose();
-    this.#held?.client.dispose();
-    this.#held?.lock.dispose();
-    this.#held = null;
+    this.#expiryTimer?.dispose();
+    this.#session?.client.dispose();
+    this.#session?.lock.dispose();
+    this.#session = null;
   }
 
-  #hold(netbox: ResolvedNetBox, branch: string | null): HeldNetBox<Memory> | null {
-    const { clock, openClient, newMemory } = this.#options;
-    const place = JSON.stringify([netbox.url, netbox.token, netbox.verifyTls, branch]);
-    if (this.#held?.place === place && !this.#isOutdated) return this.#held;
+  #tryAcquire(netbox: ResolvedNetBox, branch: string | null): JobSession<Memory> | null {
+    const { clock, openClient, createState } = this.#options;
+    const sessionKey = JSON.stringify([netbox.url, netbox.token, netbox.verifyTls, branch]);
+    if (this.#session?.sessionKey === sessionKey && !this.#isOutdated) return this.#session;
     this.dispose();
     this.#isOutdated = false;
     const client = openClient(netbox);
@@ -104,7 +104,7 @@ export class JobHold<Memory> implements Disposable {
       return null;
     }
     if (branch !== null) client.useBranch(branch);
-    this.#held = { place, lock, client, memory: newMemory() };
-    return this.#held;
+    this.#session = { sessionKey, lock, client, state: createState() };
+    return this.#session;
   }
 }

@@ -8,7 +8,7 @@ import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
-import { ClusterFailure, type StageRequest } from './stageRequest.ts';
+import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';
 import { sumOf, warningsOf } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
@@ -82,7 +82,7 @@ async function stageRequests(
       ...target,
       ...common,
       stage,
-      netbox: { ...target.netbox, readsPluginChoices: usesSettings },
+      netbox: { ...target.netbox, readsSyncOptions: usesSettings },
     })),
   );
 }
@@ -93,23 +93,23 @@ async function runAll(
   reply: FastifyReply,
   onStage: (request: StageRequest) => void,
 ): Promise<FullUpdateResult> {
-  const ending = new AbortController();
-  reply.raw.once('close', () => ending.abort());
+  const abortController = new AbortController();
+  reply.raw.once('close', () => abortController.abort());
   const results: StageResult[] = [];
   const failures = new Map<string, string>();
-  runner.noteNewJob();
+  runner.startNewJob();
   for (const request of requests) {
     if (failures.has(request.cluster)) continue;
     onStage(request);
     try {
-      ending.signal.throwIfAborted();
-      results.push(await runner.run(request, () => undefined, ending.signal));
+      abortController.signal.throwIfAborted();
+      results.push(await runner.run(request, () => undefined, abortController.signal));
     } catch (error) {
       failures.set(
         request.cluster,
         error instanceof Error ? error.message : netboxSyncMessages.unexpectedError(),
       );
-      if (!(error instanceof ClusterFailure)) break;
+      if (!(error instanceof ClusterUnavailableError)) break;
     }
   }
   const total = sumOf(results);
@@ -135,7 +135,7 @@ async function previewAll(
   const warnings = new Set([syncStageMessages.dryRun()]);
   const orphans: OrphanedVm[] = [];
   const errors: string[] = [];
-  runner.noteNewJob();
+  runner.startNewJob();
   for (const request of requests.filter(({ stage }) => stage === stageOrder[0])) {
     onStage(request);
     try {
@@ -146,7 +146,7 @@ async function previewAll(
       orphans.push(...preview.orphans);
     } catch (error) {
       errors.push(error instanceof Error ? error.message : netboxSyncMessages.unexpectedError());
-      if (!(error instanceof ClusterFailure)) break;
+      if (!(error instanceof ClusterUnavailableError)) break;
     }
   }
   const count = (action: Change['action']): number =>

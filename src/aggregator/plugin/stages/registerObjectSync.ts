@@ -17,22 +17,22 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
       if (target === undefined || others.length > 0)
         throw ReplyError.application(422, syncStageMessages.oneEndpointRequired());
       const { cluster } = target;
-      const machine = `vm:${cluster}/${query.vmid ?? ''}`;
+      const vmKey = `vm:${cluster}/${query.vmid ?? ''}`;
       const objects: Partial<Readonly<Record<ObjectKind, string>>> = {
         node: `device:${cluster}/${query.node_name ?? ''}`,
         storage: `pluginStorage:${cluster}/${query.storage_name ?? ''}`,
         cluster: `cluster:${cluster}`,
         'backup-routines': `cluster:${cluster}`,
       };
-      const object = objects[kind] ?? machine;
+      const object = objects[kind] ?? vmKey;
       const isPart: Readonly<Record<ObjectKind, (change: Change) => boolean>> = {
         cluster: ({ subject }) => subject === object,
         node: ({ subject }) => subject === object,
         vm: ({ subject }) => subject === object,
         storage: ({ key }) => key === object,
-        backup: (change) => change.subject === machine && stageOf(change) === 'vm-backups',
-        snapshot: (change) => change.subject === machine && stageOf(change) === 'vm-snapshots',
-        'task-history': (change) => change.subject === machine && stageOf(change) === 'task-history',
+        backup: (change) => change.subject === vmKey && stageOf(change) === 'vm-backups',
+        snapshot: (change) => change.subject === vmKey && stageOf(change) === 'vm-snapshots',
+        'task-history': (change) => change.subject === vmKey && stageOf(change) === 'task-history',
         'backup-routines': (change) => stageOf(change) === 'backup-routines',
       };
       const requested = Object.fromEntries(

@@ -9,7 +9,7 @@ import { identityOf } from '../../serve/identityRoutes.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { Plugin } from '../plugin.ts';
-import { ClusterFailure, type StageChoice, type StageRequest } from './stageRequest.ts';
+import { ClusterUnavailableError, type StageSelection, type StageRequest } from './stageRequest.ts';
 import { sumOf } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
@@ -36,19 +36,19 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
   for (const stage of stageOrder)
     registrar.route(stageRoutes[stage], async ({ query }, request, reply) => {
       const ids = idsOf(query.netbox_vm_ids);
-      const choice = ids === null ? null : machines(ids, (change) => stageOf(change) === stage);
-      await answer(options, request, reply, query, { stage, choice });
+      const selection = ids === null ? null : selectVms(ids, (change) => stageOf(change) === stage);
+      await streamStage(options, request, reply, query, { stage, selection });
     });
   for (const { stage, route } of vmStageRoutes)
     registrar.route(route, async ({ params, query }, request, reply) => {
       // The first stage writes all of the VM's objects, which leaves little for the later ones.
-      const choice = machines(new Set([params.id]), () => true);
-      await answer(options, request, reply, query, { stage, choice });
+      const selection = selectVms(new Set([params.id]), () => true);
+      await streamStage(options, request, reply, query, { stage, selection });
     });
 }
 
 /** Selects the changes that belong to the VMs with these NetBox IDs. */
-function machines(vmIds: ReadonlySet<number>, isPart: (change: Change) => boolean): StageChoice {
+function selectVms(vmIds: ReadonlySet<number>, isPart: (change: Change) => boolean): StageSelection {
   return {
     name: `machines ${[...vmIds].join()}`,
     object: null,
@@ -59,18 +59,18 @@ function machines(vmIds: ReadonlySet<number>, isPart: (change: Change) => boolea
   };
 }
 
-async function answer(
+async function streamStage(
   { plugin, runner, clock, logger }: StageRoutesOptions,
   request: FastifyRequest,
   reply: FastifyReply,
   query: StageQuery,
-  what: Pick<StageRequest, 'stage' | 'choice'>,
+  stageSelection: Pick<StageRequest, 'stage' | 'selection'>,
 ): Promise<void> {
   const targets = await stageTargets(plugin, query);
   reply.hijack();
-  const stream = new StageStream(reply.raw, what.stage, clock);
-  const ending = new AbortController();
-  reply.raw.once('close', () => ending.abort());
+  const stream = new StageStream(reply.raw, stageSelection.stage, clock);
+  const abortController = new AbortController();
+  reply.raw.once('close', () => abortController.abort());
   const startedBy = identityOf(request).actor;
   const onProgress = ({ step, done, of }: SyncProgress): void =>
     stream.step(
@@ -85,19 +85,19 @@ async function answer(
   );
   try {
     const results: StageResult[] = [];
-    const leftOut: string[] = [];
+    const skipped: string[] = [];
     for (const target of targets)
       try {
-        results.push(await runner.run({ ...what, ...target, startedBy }, onProgress, ending.signal));
+        results.push(await runner.run({ ...stageSelection, ...target, startedBy }, onProgress, abortController.signal));
       } catch (error) {
-        if (!(error instanceof ClusterFailure)) throw error;
-        leftOut.push(error.message);
+        if (!(error instanceof ClusterUnavailableError)) throw error;
+        skipped.push(error.message);
       }
-    if (results.length === 0) throw new Error(leftOut.join('; '));
-    stream.complete(sumOf(results), leftOut);
+    if (results.length === 0) throw new Error(skipped.join('; '));
+    stream.complete(sumOf(results), skipped);
   } catch (error) {
     const message = error instanceof Error ? error.message : netboxSyncMessages.unexpectedError();
-    logger.warn('a NetBox sync stage failed', { stage: what.stage, cause: message });
+    logger.warn('a NetBox sync stage failed', { stage: stageSelection.stage, cause: message });
     stream.fail(message);
   }
 }

@@ -5,7 +5,7 @@ import type { FleetCollector } from '../../collector.ts';
 import type { SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { fleetAccess } from '../../netbox/fleetAccess.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
-import { ClusterFailure } from './stageRequest.ts';
+import { ClusterUnavailableError } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 export interface StageFleetOptions {
@@ -20,16 +20,16 @@ const listTimeoutMs = 60_000;
 
 /**
  * Returns access to these clusters only. One whose guest list times out is skipped. If none is left, reading fails
- * with {@link ClusterFailure}.
+ * with {@link ClusterUnavailableError}.
  */
 export function stageFleet(keys: readonly string[], options: StageFleetOptions): RunFleet {
   const { collector, readers, clock, onProgress } = options;
   let read: string[] = [];
   const refresh = async (): Promise<string[]> => {
-    const areRead = await Promise.all(keys.map((key) => readAnew(key, collector, clock)));
+    const areRead = await Promise.all(keys.map((key) => refreshCluster(key, collector, clock)));
     read = keys.filter((_key, index) => areRead[index]);
     if (read.length === 0)
-      throw new ClusterFailure(syncStageMessages.guestListTimeout({ clusters: keys.join(', ') }));
+      throw new ClusterUnavailableError(syncStageMessages.guestListTimeout({ clusters: keys.join(', ') }));
     return read;
   };
   const snapshot = () => {
@@ -60,7 +60,7 @@ export function stageFleet(keys: readonly string[], options: StageFleetOptions):
  *
  * @returns false if the list does not arrive in time
  */
-async function readAnew(
+async function refreshCluster(
   cluster: string,
   collector: Pick<FleetCollector, 'refresh' | 'records'>,
   clock: Clock,

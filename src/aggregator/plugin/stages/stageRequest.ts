@@ -3,7 +3,7 @@ import type { Change } from '../../../netbox/plan.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 
 /** A subset of a cluster's objects. */
-export interface StageChoice {
+export interface StageSelection {
   /** Identifies the selection. */
   readonly name: string;
   /** Key of the cluster, node or guest that must exist in NetBox afterward, or `null`. */
@@ -33,9 +33,9 @@ export interface StageRequest {
   /** Schema ID of the NetBox branch to read and write, or `null` for the main schema. */
   readonly branch: string | null;
   /** The disabled sync modes. */
-  readonly off: readonly string[];
+  readonly disabledModes: readonly string[];
   /** The objects to write instead of the whole stage, or `null` for the whole stage. */
-  readonly choice: StageChoice | null;
+  readonly selection: StageSelection | null;
   /** Identifies the job. The plugin sends it only with the VM stage. */
   readonly job: string | null;
   /** Recorded in NetBox's change log. */
@@ -43,4 +43,4 @@ export interface StageRequest {
 }
 
 /** One cluster cannot be synced, but others still can. The message includes the cluster and the reason. */
-export class ClusterFailure extends Error {}
+export class ClusterUnavailableError extends Error {}

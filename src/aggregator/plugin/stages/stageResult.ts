@@ -1,4 +1,4 @@
-import { kindFacts } from '../../../netbox/kinds.ts';
+import { kindDefinitions } from '../../../netbox/kinds.ts';
 import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
@@ -13,7 +13,7 @@ export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): St
     created: count('create'),
     updated: count('update'),
     deleted: count('remove'),
-    failed: outcome.failed.map(({ change, why }) => `${kindFacts[change.kind].noun} ${change.label}: ${why}`),
+    failed: outcome.failed.map(({ change, message: why }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${why}`),
     hasFailed: hasFailed(outcome),
     warnings,
   };
@@ -30,7 +30,7 @@ function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
 }
 
 /** Returns the reason why NetBox has no object for this key. */
-export function whyMissing(key: string, { questions }: NetBoxPlan): string {
+export function missingReason(key: string, { questions }: NetBoxPlan): string {
   const name = nameOfKey(key);
   const requested = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
   return requested === undefined ? syncStageMessages.objectMissing({ name }) : questionText(requested);
@@ -43,14 +43,14 @@ function questionText({ key, label, origin }: AdoptionQuestion): string {
 /** Formats a plan's problems, questions and remarks for the selected clusters. Shared objects have the cluster `null`. */
 export function warningsOf(
   plan: NetBoxPlan,
-  isPicked: (cluster: string | null) => boolean = () => true,
+  includesCluster: (cluster: string | null) => boolean = () => true,
 ): string[] {
-  const picked = <T extends { readonly cluster: string | null }>(list: readonly T[]): T[] =>
-    list.filter(({ cluster }) => isPicked(cluster));
+  const filterByCluster = <T extends { readonly cluster: string | null }>(list: readonly T[]): T[] =>
+    list.filter(({ cluster }) => includesCluster(cluster));
   return [
-    ...picked(plan.problems).map(({ label, text }) => `${label}: ${text}`),
-    ...picked(plan.questions).map(questionText),
-    ...picked(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
+    ...filterByCluster(plan.problems).map(({ label, text }) => `${label}: ${text}`),
+    ...filterByCluster(plan.questions).map(questionText),
+    ...filterByCluster(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { sweepPlan } from '../../../netbox/gone.ts';
 import type { OrphanedVm, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
-import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
+import { withoutDisabledModes } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { confirmOrphans } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
@@ -17,11 +17,11 @@ import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { type ComparedJob, compareJob } from './comparedJob.ts';
 import { OrphanTracker, type ClusterOrphans, markedText, unmarkedOf } from './goneNotices.ts';
-import { type HeldNetBox, JobHold } from './jobHold.ts';
+import { type JobSession, JobLock } from './jobHold.ts';
 import { fullUpdateOf, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
-import { ClusterFailure, type JobScope, type StageRequest } from './stageRequest.ts';
-import { resultOf, sumOf, warningsOf, whyMissing } from './stageResult.ts';
+import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
+import { resultOf, sumOf, warningsOf, missingReason } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
@@ -48,12 +48,12 @@ interface Comparison {
 }
 
 /** The state that a job's stages share. */
-interface JobMemory {
+interface JobState {
   /** Unset until it is looked up, and `null` if the lookup fails. */
   scope?: JobScope | null;
   written: WrittenJob | null;
   /** Key of the job's first cluster, if the job covers all clusters and stages. */
-  fullUpdateBeganWith?: string;
+  fullUpdateFirstCluster?: string;
   /** Comparisons for stage-by-stage writes, by cluster and options. */
   readonly comparisons: Map<string, Comparison>;
   /** By cluster, from its last comparison. */
@@ -65,7 +65,7 @@ interface JobMemory {
 }
 
 /** A request that holds the job lock. */
-interface Turn extends HeldNetBox<JobMemory> {
+interface StageContext extends JobSession<JobState> {
   readonly request: StageRequest;
   readonly onProgress: (progress: SyncProgress) => void;
 }
@@ -78,21 +78,21 @@ interface Turn extends HeldNetBox<JobMemory> {
  */
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
-  readonly #hold: JobHold<JobMemory>;
+  readonly #jobLock: JobLock<JobState>;
   readonly #orphanTracker = new OrphanTracker();
   /**
    * The first cluster of the last full update. Cleared when a job starts the same way, and restored if that job is a
    * full update too.
    */
-  #fullUpdateBeganWith: string | null = null;
+  #fullUpdateFirstCluster: string | null = null;
   #wroteAtMs: number | null = null;
   #publishedAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
-    this.#hold = new JobHold<JobMemory>({
+    this.#jobLock = new JobLock<JobState>({
       ...options,
-      newMemory: () => ({
+      createState: () => ({
         written: null,
         comparisons: new Map(),
         orphans: new Map(),
@@ -104,13 +104,13 @@ export class StageRunner implements Disposable {
 
   /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
   get wroteAtMs(): number | null {
-    if (!this.#hold.isHeld) this.#publishedAtMs = this.#wroteAtMs;
+    if (!this.#jobLock.isHeld) this.#publishedAtMs = this.#wroteAtMs;
     return this.#publishedAtMs;
   }
 
   /** Discards all cached data, so that the following stages read again. */
-  noteNewJob(): void {
-    this.#hold.outdate();
+  startNewJob(): void {
+    this.#jobLock.invalidate();
   }
 
   /**
@@ -124,31 +124,31 @@ export class StageRunner implements Disposable {
     onProgress: (progress: SyncProgress) => void,
     signal: AbortSignal,
   ): Promise<StageResult> {
-    const { stage, cluster, registered, netbox, branch, choice } = request;
+    const { stage, cluster, registered, netbox, branch, selection } = request;
     const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, of: null });
-    const held = await this.#hold.take(netbox, branch, onWaiting, signal);
-    const stop = (): void => held.client.dispose();
+    const session = await this.#jobLock.acquire(netbox, branch, onWaiting, signal);
+    const stop = (): void => session.client.dispose();
     signal.addEventListener('abort', stop, { once: true });
-    let mayGoOn = false;
+    let keepLock = false;
     try {
-      const turn = { ...held, request, onProgress };
+      const context = { ...session, request, onProgress };
       const result =
-        (choice === null ? await this.#shareOfJob(turn) : null) ?? (await this.#writeStage(turn));
-      const orphanResults = stage === 'virtual-machines' && choice === null ? [await this.#handleOrphans(turn)] : [];
-      const ofHardware =
-        stage === 'network-interfaces' && choice === null ? await this.#discover(turn, signal) : [];
-      const { scope, ended } = held.memory;
+        (selection === null ? await this.#resultFromJob(context) : null) ?? (await this.#writeStage(context));
+      const orphanResults = stage === 'virtual-machines' && selection === null ? [await this.#handleOrphans(context)] : [];
+      const hardwareResults =
+        stage === 'network-interfaces' && selection === null ? await this.#discover(context, signal) : [];
+      const { scope, ended } = session.state;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
-      const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
-      if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? this.#fullUpdateBeganWith;
-      mayGoOn = !isOver && (choice?.object ?? null) === null;
-      return sumOf([result, ...orphanResults, ...ofHardware]);
+      const isFinished = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
+      if (isFinished) this.#fullUpdateFirstCluster = session.state.fullUpdateFirstCluster ?? this.#fullUpdateFirstCluster;
+      keepLock = !isFinished && (selection?.object ?? null) === null;
+      return sumOf([result, ...orphanResults, ...hardwareResults]);
     } catch (error) {
-      mayGoOn = error instanceof ClusterFailure && held.memory.written !== null;
+      keepLock = error instanceof ClusterUnavailableError && session.state.written !== null;
       throw error;
     } finally {
       signal.removeEventListener('abort', stop);
-      this.#hold.leave(mayGoOn && !signal.aborted);
+      this.#jobLock.release(keepLock && !signal.aborted);
     }
   }
 
@@ -158,120 +158,120 @@ export class StageRunner implements Disposable {
    * @throws ClusterFailure when the cluster cannot be read
    */
   async preview(request: StageRequest, signal: AbortSignal): Promise<ClusterPreview> {
-    const held = await this.#hold.take(request.netbox, request.branch, () => undefined, signal);
-    const stop = (): void => held.client.dispose();
+    const session = await this.#jobLock.acquire(request.netbox, request.branch, () => undefined, signal);
+    const stop = (): void => session.client.dispose();
     signal.addEventListener('abort', stop, { once: true });
     try {
-      const { staged } = await this.#compare({ ...held, request, onProgress: () => undefined });
+      const { staged } = await this.#compare({ ...session, request, onProgress: () => undefined });
       return {
         plan: staged.take((change) => stageOf(change) !== null),
-        orphans: held.memory.orphans.get(request.cluster)?.orphans ?? [],
+        orphans: session.state.orphans.get(request.cluster)?.orphans ?? [],
       };
     } finally {
       signal.removeEventListener('abort', stop);
-      this.#hold.leave(false);
+      this.#jobLock.release(false);
     }
   }
 
   dispose(): void {
-    this.#hold.dispose();
+    this.#jobLock.dispose();
   }
 
   /** Returns this stage's part of a job that is written at once, or `null` if the stage must be written separately. */
-  async #shareOfJob(turn: Turn): Promise<StageResult | null> {
-    const { memory, request } = turn;
-    if (memory.scope === undefined) await this.#writeJob(turn);
-    return memory.written?.take(request.cluster, request.stage) ?? null;
+  async #resultFromJob(context: StageContext): Promise<StageResult | null> {
+    const { state, request } = context;
+    if (state.scope === undefined) await this.#writeJob(context);
+    return state.written?.take(request.cluster, request.stage) ?? null;
   }
 
   /**
    * Writes the whole job. One that starts like the last _Full Update_ is assumed to be another one, and its scope is
    * looked up only if there is something to write.
    */
-  async #writeJob(turn: Turn): Promise<void> {
-    const { client, memory, request, onProgress } = turn;
+  async #writeJob(context: StageContext): Promise<void> {
+    const { client, state, request, onProgress } = context;
     const compare = (scope: JobScope): Promise<ComparedJob | null> =>
-      compareJob({ ...turn, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
+      compareJob({ ...context, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
     const isRepeated =
       request.scope === undefined &&
-      request.cluster === this.#fullUpdateBeganWith &&
+      request.cluster === this.#fullUpdateFirstCluster &&
       request.stage === stageOrder[0];
-    if (isRepeated) this.#fullUpdateBeganWith = null;
+    if (isRepeated) this.#fullUpdateFirstCluster = null;
     const full = fullUpdateOf(request);
     const expected = isRepeated ? await compare(full) : null;
     const isAsExpected = expected?.part.changes.length === 0;
-    const known = request.scope !== undefined ? request.scope : isAsExpected ? full : undefined;
-    const scope = known === undefined ? await readRunningJob(client, request) : known;
-    memory.scope = scope;
+    const existing = request.scope !== undefined ? request.scope : isAsExpected ? full : undefined;
+    const scope = existing === undefined ? await readRunningJob(client, request) : existing;
+    state.scope = scope;
     if (scope === null) return;
     const job = isRepeated && isDeepStrictEqual(scope, full) ? expected : await compare(scope);
     if (job === null) return;
-    for (const [cluster, orphans] of job.orphans) memory.orphans.set(cluster, orphans);
-    for (const [cluster, endpoint] of job.endpoints) memory.endpoints.set(cluster, endpoint);
-    memory.written = new WrittenJob(job.scope, job.plan, await this.#write(turn, job.part, newRun()));
-    if (isDeepStrictEqual(scope, full)) memory.fullUpdateBeganWith = request.cluster;
+    for (const [cluster, orphans] of job.orphans) state.orphans.set(cluster, orphans);
+    for (const [cluster, endpoint] of job.endpoints) state.endpoints.set(cluster, endpoint);
+    state.written = new WrittenJob(job.scope, job.plan, await this.#write(context, job.part, newRun()));
+    if (isDeepStrictEqual(scope, full)) state.fullUpdateFirstCluster = request.cluster;
   }
 
-  async #writeStage(turn: Turn): Promise<StageResult> {
-    const { request, memory } = turn;
-    const { stage, choice } = request;
-    const key = JSON.stringify([request.cluster, request.netbox, request.off, choice?.name]);
-    const known = memory.comparisons.get(key);
+  async #writeStage(context: StageContext): Promise<StageResult> {
+    const { request, state } = context;
+    const { stage, selection } = request;
+    const key = JSON.stringify([request.cluster, request.netbox, request.disabledModes, selection?.name]);
+    const existing = state.comparisons.get(key);
     const isNext =
-      known !== undefined &&
-      [...known.done].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
-    const comparison = isNext ? known : await this.#compare(turn);
+      existing !== undefined &&
+      [...existing.done].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
+    const comparison = isNext ? existing : await this.#compare(context);
     const { run, plan, staged } = comparison;
     const { ids } = staged;
     const part = staged.take((change) =>
-      choice === null ? stageOf(change) === stage : choice.isSelected(change, ids),
+      selection === null ? stageOf(change) === stage : selection.isSelected(change, ids),
     );
-    const outcome = await this.#write(turn, part, run);
-    staged.note(outcome.ids);
+    const outcome = await this.#write(context, part, run);
+    staged.updateIds(outcome.ids);
     comparison.done.add(stage);
-    if (outcome.failed.length === 0) memory.comparisons.set(key, comparison);
+    if (outcome.failed.length === 0) state.comparisons.set(key, comparison);
     const result = resultOf(outcome, isNext ? [] : warningsOf(plan));
-    const object = choice?.object ?? null;
+    const object = selection?.object ?? null;
     return object === null || outcome.ids.has(object)
       ? result
-      : { ...result, failed: [...result.failed, whyMissing(object, plan)] };
+      : { ...result, failed: [...result.failed, missingReason(object, plan)] };
   }
 
   /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
-  async #discover({ client, memory, request }: Turn, signal: AbortSignal): Promise<StageResult[]> {
-    const endpoint = memory.endpoints.get(request.cluster);
-    const isOff = [...request.off, ...(endpoint?.choices?.off ?? [])].some((mode) =>
+  async #discover({ client, state, request }: StageContext, signal: AbortSignal): Promise<StageResult[]> {
+    const endpoint = state.endpoints.get(request.cluster);
+    const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some((mode) =>
       /_(node|cluster)$/.test(mode),
     );
-    if (endpoint?.features?.discoversHardware !== true || isOff) return [];
+    if (endpoint?.features?.discoversHardware !== true || isDisabled) return [];
     const message = `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`;
     const writesMacs = endpoint.features.discoversMacs;
     return [await discoverHardware({ client, endpointId: endpoint.id, writesMacs, message, signal })];
   }
 
   /** Reports or marks the orphaned VMs. */
-  async #handleOrphans(turn: Turn): Promise<StageResult> {
-    const { request, memory } = turn;
+  async #handleOrphans(context: StageContext): Promise<StageResult> {
+    const { request, state } = context;
     const found = (): ClusterOrphans => {
-      const { orphans = [], isSweepOn = false } = memory.orphans.get(request.cluster) ?? {};
-      return { orphans, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
+      const { orphans = [], marksOrphans = false } = state.orphans.get(request.cluster) ?? {};
+      return { orphans, marksOrphans: marksOrphans && !request.disabledModes.includes('sync_mode_vm') };
     };
-    const isDue = (): boolean => this.#orphanTracker.isDue(request, found());
+    const shouldMark = (): boolean => this.#orphanTracker.shouldMark(request, found());
     // The job's comparison may be outdated by now.
-    const fresh = isDue() ? await this.#compare(turn) : null;
-    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
-    const due = unmarkedOf(found().orphans);
-    const outcome = await this.#write(turn, sweepPlan(due, false, fresh.plan), fresh.run);
-    const marked = due.filter(({ id }) =>
+    const fresh = shouldMark() ? await this.#compare(context) : null;
+    if (fresh === null || !shouldMark()) return { ...sumOf([]), warnings: this.#orphanTracker.report(request, found()) };
+    const pending = unmarkedOf(found().orphans);
+    const outcome = await this.#write(context, sweepPlan(pending, false, fresh.plan), fresh.run);
+    const marked = pending.filter(({ id }) =>
       outcome.written.some((change) => change.kind === 'vm' && change.id === id),
     );
     this.#orphanTracker.forget(request);
     return resultOf(outcome, marked.length === 0 ? [] : [markedText(marked)]);
   }
 
-  async #compare({ client, memory, request, onProgress }: Turn): Promise<Comparison> {
-    const { cluster, netbox, off, choice } = request;
-    memory.ended.delete(cluster);
+  async #compare({ client, state, request, onProgress }: StageContext): Promise<Comparison> {
+    const { cluster, netbox, disabledModes, selection } = request;
+    state.ended.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
     const { plan, unread, templates, endpoints } = await compareWithNetBox({
       client,
@@ -283,31 +283,31 @@ export class StageRunner implements Disposable {
     });
     const [missing] = unread;
     if (missing !== undefined)
-      throw new ClusterFailure(
+      throw new ClusterUnavailableError(
         syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.why }),
       );
-    for (const [key, endpoint] of endpoints) memory.endpoints.set(key, endpoint);
-    if (choice === null)
-      memory.orphans.set(cluster, {
+    for (const [key, endpoint] of endpoints) state.endpoints.set(key, endpoint);
+    if (selection === null)
+      state.orphans.set(cluster, {
         orphans: await confirmOrphans(plan.orphans, fleet.paths),
-        isSweepOn: endpoints.get(cluster)?.isSweepOn === true,
+        marksOrphans: endpoints.get(cluster)?.marksOrphans === true,
       });
     return {
       run: newRun(),
       plan,
-      staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
+      staged: new StagedPlan(withoutDisabledModes(plan, () => disabledModes, templates)),
       done: new Set(),
     };
   }
 
   async #write(
-    { client, memory, request, onProgress }: Turn,
+    { client, state, request, onProgress }: StageContext,
     part: NetBoxPlan,
     run: string,
   ): Promise<WriteOutcome> {
     const { clock } = this.#options;
     // Cached plans may create the same shared objects, such as tags.
-    if (part.changes.length > 0) memory.comparisons.clear();
+    if (part.changes.length > 0) state.comparisons.clear();
     const outcome = await writePlan(part, client, {
       clock,
       message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,

@@ -1,6 +1,6 @@
 import type { OverwriteFlags } from '../../../contract/netboxConfig.ts';
 import { overwriteParameters, type StageQuery } from '../../../contract/plugin/stageRoutes.ts';
-import { switchedOff } from '../../../netbox/syncModes.ts';
+import { disabledSyncModes } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
 import { netboxIdOf } from '../pluginEndpoints.ts';
@@ -16,7 +16,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 export async function stageTargets(
   plugin: Plugin,
   query: StageQuery,
-): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'off' | 'job'>[]> {
+): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'disabledModes' | 'job'>[]> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
     throw error instanceof RegistrationError ? ReplyError.application(422, error.message) : error;
   });
@@ -39,12 +39,12 @@ export async function stageTargets(
     cluster,
     registered,
     branch: query.netbox_branch_schema_id || null,
-    off: switchedOff(query),
+    off: disabledSyncModes(query),
     job: query.run_id || null,
     netbox: {
       ...netbox,
       // The request already contains them.
-      readsPluginChoices: false,
+      readsSyncOptions: false,
       parsesMetadata: query.parse_description_metadata === 'true',
       overwrite: overwritesOf(netbox.overwrite, query),
       sites,
@@ -63,9 +63,9 @@ export function idsOf(text: string | undefined): ReadonlySet<number> | null {
 
 /** Returns the request's overwrite flags, with the configured ones as defaults. */
 function overwritesOf(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
-  const given = Object.keys(overwriteParameters.shape).flatMap((name) => {
+  const provided = Object.keys(overwriteParameters.shape).flatMap((name) => {
     const value = query[name as keyof StageQuery];
     return value === undefined ? [] : [[name.replace('overwrite_', ''), value === 'true']];
   });
-  return { ...configured, ...Object.fromEntries(given) };
+  return { ...configured, ...Object.fromEntries(provided) };
 }

@@ -1,5 +1,5 @@
 import type { Change, FieldChange, NetBoxPlan } from '../../../netbox/plan.ts';
-import { keepNeeded } from '../../../netbox/selection.ts';
+import { withDependencies } from '../../../netbox/selection.ts';
 import { isRef } from '../../../netbox/wanted.ts';
 
 /**
@@ -8,14 +8,14 @@ import { isRef } from '../../../netbox/wanted.ts';
  */
 export class StagedPlan {
   readonly #plan: NetBoxPlan;
-  #left: readonly Change[];
+  #remaining: readonly Change[];
   /** Changes with a field whose target does not exist yet. */
   #waiting: readonly Change[] = [];
   #ids: ReadonlyMap<string, number>;
 
   constructor(plan: NetBoxPlan) {
     this.#plan = plan;
-    this.#left = plan.changes;
+    this.#remaining = plan.changes;
     this.#ids = plan.ids;
   }
 
@@ -26,35 +26,35 @@ export class StagedPlan {
 
   /** Returns the next part: the selected changes and their dependencies. */
   take(isSelected: (change: Change) => boolean): NetBoxPlan {
-    const selected = keepNeeded(this.#left, isSelected);
+    const selected = withDependencies(this.#remaining, isSelected);
     const taken = new Set(selected);
-    this.#left = this.#left.filter((change) => !taken.has(change));
+    this.#remaining = this.#remaining.filter((change) => !taken.has(change));
     const keys = new Set(selected.map(({ key }) => key));
     const isKnown = (field: FieldChange): boolean =>
       [field.after].flat().every((value) => !isRef(value) || this.#ids.has(value.ref) || keys.has(value.ref));
-    const ripe = this.#waiting.filter(({ fields }) => fields.every(isKnown));
-    const waits = selected.flatMap((change): Change[] => {
-      const fields = change.fields.filter((field) => field.isLate && !isKnown(field));
+    const ready = this.#waiting.filter(({ fields }) => fields.every(isKnown));
+    const deferred = selected.flatMap((change): Change[] => {
+      const fields = change.fields.filter((field) => field.isDeferred && !isKnown(field));
       return fields.length === 0 ? [] : [{ ...change, action: 'update', fields }];
     });
-    this.#waiting = [...this.#waiting.filter((change) => !ripe.includes(change)), ...waits];
+    this.#waiting = [...this.#waiting.filter((change) => !ready.includes(change)), ...deferred];
     const changes = selected
       .map((change) => ({
         ...change,
-        fields: change.fields.filter((field) => !field.isLate || isKnown(field)),
+        fields: change.fields.filter((field) => !field.isDeferred || isKnown(field)),
       }))
       .filter(({ action, fields }) => action !== 'update' || fields.length > 0);
     const addresses = new Set(selected.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
     return {
       ...this.#plan,
-      changes: [...changes, ...ripe],
+      changes: [...changes, ...ready],
       releases: this.#plan.releases.filter(({ addressId }) => addresses.has(addressId)),
       ids: this.#ids,
     };
   }
 
   /** Stores the IDs that NetBox assigned to the written objects. */
-  note(ids: ReadonlyMap<string, number>): void {
+  updateIds(ids: ReadonlyMap<string, number>): void {
     this.#ids = ids;
   }
 }

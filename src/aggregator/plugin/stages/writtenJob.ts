@@ -28,24 +28,24 @@ export class WrittenJob {
    */
   take(cluster: string, stage: StageName): StageResult | null {
     const open = this.#open.get(cluster) ?? [];
-    const place = open.indexOf(stage);
-    this.#open.set(cluster, place < 0 ? [] : open.slice(place + 1));
-    if (place < 0) return null;
+    const position = open.indexOf(stage);
+    this.#open.set(cluster, position < 0 ? [] : open.slice(position + 1));
+    if (position < 0) return null;
     // The plugin skips the stages of disabled sync modes.
-    const due = open.slice(0, place + 1);
+    const pending = open.slice(0, position + 1);
     const isFirstOfCluster = open.length === this.#stages.length;
     const isFirst = this.#isFirst;
     this.#isFirst = false;
-    const isAbout = (key: string | null): boolean => (key === null ? isFirst : key === cluster);
-    const isShare = (change: Change): boolean => {
-      if (change.cluster !== cluster) return isAbout(change.cluster);
-      const own = stageOf(change);
-      return own !== null && this.#stages.includes(own) ? due.includes(own) : isFirstOfCluster;
+    const concerns = (key: string | null): boolean => (key === null ? isFirst : key === cluster);
+    const belongsToStage = (change: Change): boolean => {
+      if (change.cluster !== cluster) return concerns(change.cluster);
+      const changeStage = stageOf(change);
+      return changeStage !== null && this.#stages.includes(changeStage) ? pending.includes(changeStage) : isFirstOfCluster;
     };
     const { written, failed, ids } = this.#outcome;
     return resultOf(
-      { written: written.filter(isShare), failed: failed.filter(({ change }) => isShare(change)), ids },
-      isFirstOfCluster ? warningsOf(this.#plan, isAbout) : [],
+      { written: written.filter(belongsToStage), failed: failed.filter(({ change }) => belongsToStage(change)), ids },
+      isFirstOfCluster ? warningsOf(this.#plan, concerns) : [],
     );
   }
 }

@@ -16,10 +16,10 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
   // Only the approval matters, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
   for (const attempt of [
-    () => netbox.carryOut(77, target, actor),
+    () => netbox.execute(77, target, actor),
     () => service.deletions.request(cluster, actor, request),
     () => service.deletions.approve(1, actor, target),
-    () => netbox.carryOut(1, target, actor),
+    () => netbox.execute(1, target, actor),
   ])
     await attempt().catch((error: unknown) => assert.ok(error instanceof ChangeRejectedError, String(error)));
   await service.dispose();

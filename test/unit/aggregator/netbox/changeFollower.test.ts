@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import {
-  ChangeFollower,
-  type ChangeFollowerOptions,
+  ChangeSyncTrigger,
+  type ChangeSyncTriggerOptions,
 } from '../../../../src/aggregator/netbox/changeFollower.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
@@ -12,19 +12,19 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 
 /** Watches one cluster of 60 guests without polling its nodes, and records the requested syncs. */
-function follow() {
+function startTrigger() {
   const clock = new FakeClock();
   const changes = new Emitter<FleetDelta>(() => undefined);
   const guests = Array.from({ length: 60 }, (_, index) => buildGuest(101 + index));
   const records = { ...emptyRecords(), clusters: [buildCluster('prod')], guests };
   const updates: (readonly string[] | null)[] = [];
   let isBusy = false;
-  const update: ChangeFollowerOptions['update'] = ({ changed }) => {
+  const update: ChangeSyncTriggerOptions['update'] = ({ changed }) => {
     if (isBusy) return false;
     updates.push(changed ?? null);
     return true;
   };
-  const follower = new ChangeFollower({
+  const trigger = new ChangeSyncTrigger({
     config: { followChanges: true, followOwnChanges: false },
     collector: {
       readers: [],
@@ -35,11 +35,11 @@ function follow() {
     clock,
     update,
   });
-  follower.start();
+  trigger.start();
   return {
     clock,
     updates,
-    follower,
+    follower: trigger,
     setBusy: (value: boolean) => {
       isBusy = value;
     },
@@ -51,7 +51,7 @@ function follow() {
 
 describe('NetBox syncs that are triggered by changes', () => {
   it('sync the changed guests immediately, and everything after five minutes', async () => {
-    const { clock, updates, emit, guests, follower } = follow();
+    const { clock, updates, emit, guests, follower: trigger } = startTrigger();
     const [first = assert.fail(), second = assert.fail()] = guests;
     emit([{ ...first, cpuRatio: 0.9 }]);
     await clock.advance(10_000);
@@ -63,31 +63,31 @@ describe('NetBox syncs that are triggered by changes', () => {
     assert.deepEqual(updates, [['vm:prod/101'], ['vm:prod/102']]);
     await clock.advance(20 * 60_000);
     assert.deepEqual(updates.slice(2), [null]);
-    follower.dispose();
+    trigger.dispose();
     await clock.advance(1_000);
     assert.equal(clock.pendingTimers, 0);
   });
 
   it('sync everything if many guests change at once', async () => {
-    const { clock, updates, emit, guests, follower } = follow();
+    const { clock, updates, emit, guests, follower: trigger } = startTrigger();
     emit(guests.map((guest) => ({ ...guest, status: 'stopped' })));
     await clock.advance(20 * 60_000);
     assert.deepEqual(updates, [null]);
-    follower.dispose();
+    trigger.dispose();
   });
 
   it('sync everything five minutes after a guest is deleted', async () => {
-    const { clock, updates, emit, guests, follower } = follow();
+    const { clock, updates, emit, guests, follower: trigger } = startTrigger();
     emit([], [guests[0]?.id ?? '']);
     await clock.advance(60_000);
     assert.deepEqual(updates, []);
     await clock.advance(5 * 60_000);
     assert.deepEqual(updates, [null]);
-    follower.dispose();
+    trigger.dispose();
   });
 
   it('keep changes pending while another sync is running', async () => {
-    const { clock, updates, emit, guests, follower, setBusy } = follow();
+    const { clock, updates, emit, guests, follower: trigger, setBusy } = startTrigger();
     setBusy(true);
     for (const guest of guests.slice(0, 2)) {
       emit([{ ...guest, name: 'renamed' }]);
@@ -96,6 +96,6 @@ describe('NetBox syncs that are triggered by changes', () => {
     setBusy(false);
     await clock.advance(1_000);
     assert.deepEqual(updates, [['vm:prod/101', 'vm:prod/102']]);
-    follower.dispose();
+    trigger.dispose();
   });
 });

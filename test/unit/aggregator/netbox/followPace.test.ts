@@ -4,16 +4,16 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('the throttle for triggered NetBox syncs', () => {
   /** Returns the longest delay in seconds for changes at this interval and comparisons of this duration. */
-  const longestWait = async (everyS: number, tookS: number, forS: number): Promise<number> => {
+  const longestWait = async (intervalSeconds: number, durationSeconds: number, totalSeconds: number): Promise<number> => {
     const clock = new FakeClock();
     const throttle = new SyncThrottle(clock);
     let longest = 0;
-    for (const endMs = clock.monotonicMs() + forS * 1_000; clock.monotonicMs() < endMs; ) {
+    for (const endMs = clock.monotonicMs() + totalSeconds * 1_000; clock.monotonicMs() < endMs; ) {
       const { waitMs } = throttle;
       longest = Math.max(longest, waitMs / 1_000);
-      await clock.advance(waitMs + tookS * 1_000);
-      throttle.noteComparison(tookS * 1_000);
-      await clock.advance(everyS * 1_000);
+      await clock.advance(waitMs + durationSeconds * 1_000);
+      throttle.recordComparison(durationSeconds * 1_000);
+      await clock.advance(intervalSeconds * 1_000);
     }
     return longest;
   };

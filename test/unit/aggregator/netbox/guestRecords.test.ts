@@ -16,12 +16,12 @@ import {
   startStandIn,
 } from '../../../support/netbox/netboxUnderTest.ts';
 
-const own = '/plugins/proxbox';
+const pluginPath = '/plugins/proxbox';
 const ips = '/ipam/ip-addresses/';
-const isOfGuest = (address: Row): boolean => address.assigned_object_type === 'virtualization.vminterface';
+const isOnVm = (address: Row): boolean => address.assigned_object_type === 'virtualization.vminterface';
 const nameOf = (value: unknown): unknown => (value as Row | null)?.name ?? null;
 
-const card = (index: number, ...addresses: string[]): GuestNic => ({
+const buildNic = (index: number, ...addresses: string[]): GuestNic => ({
   name: `net${index}`,
   mac: macOf(index),
   enabled: true,
@@ -31,9 +31,9 @@ const card = (index: number, ...addresses: string[]): GuestNic => ({
 });
 
 /** Returns the parts of a guest whose agent reports its NICs under these names. */
-const reporting = (cards: Readonly<Record<string, GuestNic>>): Partial<GuestParts> => ({
-  nics: Object.values(cards),
-  inside: Object.entries(cards).map(([name, { mac, addresses }]) => ({
+const reporting = (nicsByName: Readonly<Record<string, GuestNic>>): Partial<GuestParts> => ({
+  nics: Object.values(nicsByName),
+  agentInterfaces: Object.entries(nicsByName).map(([name, { mac, addresses }]) => ({
     name,
     mac,
     addresses: addresses ?? [],
@@ -47,9 +47,9 @@ const cloudInit = {
   ipConfig: 'ip=dhcp',
 };
 
-for (const [place, start] of placesWithPlugin())
-  describe(`the plugin's records of guest parts in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of placesWithPlugin())
+  describe(`the plugin's records of guest parts in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {
@@ -66,10 +66,10 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, fleet, options)).plan.changes, []);
     };
     /** Returns each agent interface with its NIC and its addresses. */
-    const inside = async (): Promise<Row> => {
-      const links = await netbox.all(`${own}/guest-vm-interface-addresses/`);
+    const agentInterfaces = async (): Promise<Row> => {
+      const links = await netbox.all(`${pluginPath}/guest-vm-interface-addresses/`);
       return Object.fromEntries(
-        (await netbox.all(`${own}/guest-vm-interfaces/`)).map(({ id, name, vm_interface: nic }) => [
+        (await netbox.all(`${pluginPath}/guest-vm-interfaces/`)).map(({ id, name, vm_interface: nic }) => [
           name,
           [
             nameOf(nic),
@@ -82,11 +82,11 @@ for (const [place, start] of placesWithPlugin())
     };
 
     const addresses = async (): Promise<unknown[]> =>
-      (await netbox.all(ips)).filter(isOfGuest).map(({ address }) => address);
+      (await netbox.all(ips)).filter(isOnVm).map(({ address }) => address);
 
     it('store cloud-init settings with complete keys, unless overwriting is off', async () => {
       const given = async () =>
-        (await netbox.all(`${own}/vm-cloudinit/`)).map((row) => [
+        (await netbox.all(`${pluginPath}/vm-cloudinit/`)).map((row) => [
           row.ciuser,
           row.sshkeys,
           row.sshkeys_truncated,
@@ -108,7 +108,7 @@ for (const [place, start] of placesWithPlugin())
     it("link disks to their storage, and NICs to the bridge on the guest's node", async () => {
       const on = (node: string): FleetSource => ({
         ...registeredFleet(
-          { 101: { node, parts: { nics: [card(0), { ...card(1), bridge: 'vnet7' }] } } },
+          { 101: { node, parts: { nics: [buildNic(0), { ...buildNic(1), bridge: 'vnet7' }] } } },
           { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] },
         ),
         extras: new Map([
@@ -129,14 +129,14 @@ for (const [place, start] of placesWithPlugin())
       // The writes are for the VM, its sync state and the sync states of its NICs.
       assert.equal((await update(netbox, on('pve2'))).sent.writes, 3);
       await settle(on('pve2'));
-      const disks = await netbox.all(`${own}/sync-state/virtual-disks/`);
+      const disks = await netbox.all(`${pluginPath}/sync-state/virtual-disks/`);
       assert.deepEqual(
         disks.map((row) => [row.virtual_disk, row.proxbox_storage].map(nameOf)),
         [['scsi0', 'ceph']],
       );
       const bridge = (await netbox.all('/dcim/interfaces/')).find(({ device }) => nameOf(device) === 'pve2');
       assert.deepEqual(
-        (await netbox.all(`${own}/sync-state/vm-interfaces/`)).map((row) => [
+        (await netbox.all(`${pluginPath}/sync-state/vm-interfaces/`)).map((row) => [
           (row.proxbox_bridge as Row | null)?.id,
           row.proxbox_bridge_raw_value,
         ]),
@@ -148,11 +148,11 @@ for (const [place, start] of placesWithPlugin())
     });
 
     it("follow the agent's interfaces, and are kept while it does not respond", async () => {
-      const nics = [card(0, '10.1.0.5/24', '10.2.0.5/24'), card(1, '10.3.0.5/24')];
+      const nics = [buildNic(0, '10.1.0.5/24', '10.2.0.5/24'), buildNic(1, '10.3.0.5/24')];
       await settle(
         web({
           nics,
-          inside: [
+          agentInterfaces: [
             { name: 'lo', mac: '00:00:00:00:00:00', addresses: [] },
             { name: 'eth0', mac: macOf(0), addresses: ['10.1.0.5/24'] },
             { name: 'eth1', mac: macOf(1), addresses: ['10.3.0.5/24'] },
@@ -161,7 +161,7 @@ for (const [place, start] of placesWithPlugin())
           ],
         }),
       );
-      assert.deepEqual(await inside(), {
+      assert.deepEqual(await agentInterfaces(), {
         eth0: ['net0', '10.1.0.5/24'],
         eth1: ['net1', '10.3.0.5/24'],
         'eth0.7': [null, '10.2.0.5/24'],
@@ -169,19 +169,19 @@ for (const [place, start] of placesWithPlugin())
       });
       const silent = web({ nics: nics.map((nic) => ({ ...nic, addresses: null })) });
       assert.deepEqual((await update(netbox, silent)).plan.changes, []);
-      await settle(web(reporting({ eth1: card(0, '10.1.0.5/24'), eth0: card(1, '10.3.0.6/24') })));
-      assert.deepEqual(await inside(), { eth1: ['net0', '10.1.0.5/24'], eth0: ['net1', '10.3.0.6/24'] });
+      await settle(web(reporting({ eth1: buildNic(0, '10.1.0.5/24'), eth0: buildNic(1, '10.3.0.6/24') })));
+      assert.deepEqual(await agentInterfaces(), { eth1: ['net0', '10.1.0.5/24'], eth0: ['net1', '10.3.0.6/24'] });
     });
 
     it('cost one write when the guest gets another address', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24', '2001:db8::5/64') })));
-      const changed = web(reporting({ eth0: card(0, '2001:db8::6/64', '10.1.0.6/24') }));
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24', '2001:db8::5/64') })));
+      const changed = web(reporting({ eth0: buildNic(0, '2001:db8::6/64', '10.1.0.6/24') }));
       assert.equal((await update(netbox, changed)).sent.writes, 1);
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24', '2001:db8::6/64'] });
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.6/24', '2001:db8::6/64'] });
       assert.deepEqual(await addresses(), ['10.1.0.6/24', '2001:db8::6/64']);
-      const machine = await netbox.named('/virtualization/virtual-machines/', 'web');
+      const vm = await netbox.named('/virtualization/virtual-machines/', 'web');
       assert.deepEqual(
-        [machine.primary_ip4, machine.primary_ip6].map((address) => (address as Row).address),
+        [vm.primary_ip4, vm.primary_ip6].map((address) => (address as Row).address),
         ['10.1.0.6/24', '2001:db8::6/64'],
       );
       assert.deepEqual((await update(netbox, changed)).plan.changes, []);
@@ -196,59 +196,59 @@ for (const [place, start] of placesWithPlugin())
     });
 
     it('cost three writes for a new address with an incremental and a full sync', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
-      const changed = web(reporting({ eth0: card(0, '10.1.0.6/24') }));
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24') })));
+      const changed = web(reporting({ eth0: buildNic(0, '10.1.0.6/24') }));
       const followed = await update(netbox, changed, { changed: ['vm:prod/101'] });
       assert.equal(followed.sent.writes + (await update(netbox, changed)).sent.writes, 3);
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24'] });
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.6/24'] });
     });
 
     it('are kept if only a prefix length changes while the agent does not respond', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
-      await settle(web({ nics: [card(0, '10.1.0.5/16')] }));
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.5/16'] });
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24') })));
+      await settle(web({ nics: [buildNic(0, '10.1.0.5/16')] }));
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.5/16'] });
     });
 
     it('refer to a new address object if the old one has a description or NAT', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24', '10.1.0.6/24') })));
-      const [described, translated] = (await netbox.all(ips)).filter(isOfGuest).map(({ id }) => Number(id));
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24', '10.1.0.6/24') })));
+      const [described, translated] = (await netbox.all(ips)).filter(isOnVm).map(({ id }) => Number(id));
       await netbox.change(ips, described ?? 0, { description: 'in the firewall' });
       const outside = await netbox.put(ips, { address: '198.51.100.1/24' });
       await netbox.change(ips, translated ?? 0, { nat_inside: outside });
-      await settle(web(reporting({ eth0: card(0, '10.1.0.7/24') })));
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.7/24') })));
       assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.6/24', '10.1.0.7/24']);
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.7/24'] });
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.7/24'] });
     });
 
     it('refer to a new address object that does not inherit the old DNS name', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
-      await netbox.change(ips, Number((await netbox.all(ips)).find(isOfGuest)?.id), { dns_name: 'five' });
-      await settle(web(reporting({ eth0: card(0, '10.1.0.6/24') })), {
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24') })));
+      await netbox.change(ips, Number((await netbox.all(ips)).find(isOnVm)?.id), { dns_name: 'five' });
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.6/24') })), {
         overwrite: { ip_address_dns_name: false },
       });
-      const made = (await netbox.all(ips)).find(({ address }) => address === '10.1.0.6/24');
-      assert.equal(made?.dns_name, 'host-101');
+      const created = (await netbox.all(ips)).find(({ address }) => address === '10.1.0.6/24');
+      assert.equal(created?.dns_name, 'host-101');
     });
 
     it('follow an address that moves to another guest', async () => {
       const both = (first: string, second: string): FleetSource =>
         registeredFleet({
-          101: { parts: reporting({ eth0: card(0, first) }) },
-          102: { parts: reporting({ eth1: card(1, second) }) },
+          101: { parts: reporting({ eth0: buildNic(0, first) }) },
+          102: { parts: reporting({ eth1: buildNic(1, second) }) },
         });
       await settle(both('10.1.0.5/24', '10.1.0.6/24'));
       await settle(both('10.1.0.7/24', '10.1.0.5/24'));
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.7/24'], eth1: ['net1', '10.1.0.5/24'] });
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.7/24'], eth1: ['net1', '10.1.0.5/24'] });
       assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.7/24']);
     });
 
     it('do not block the removal of an address, interface or VM', async () => {
-      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24'), eth1: card(1, '10.3.0.5/24') })));
-      const changed = web({ nics: [card(0, '10.1.0.6/24')] });
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24'), eth1: buildNic(1, '10.3.0.5/24') })));
+      const changed = web({ nics: [buildNic(0, '10.1.0.6/24')] });
       await settle(changed, { changed: ['vm:prod/101'] });
-      assert.deepEqual(await inside(), { eth0: ['net0'], eth1: [null] });
-      await settle(web(reporting({ eth0: card(0, '10.1.0.6/24') })));
-      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24'] });
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0'], eth1: [null] });
+      await settle(web(reporting({ eth0: buildNic(0, '10.1.0.6/24') })));
+      assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.6/24'] });
 
       const { plan } = await update(netbox, registeredFleet({}));
       const { url, token } = netbox;
@@ -262,7 +262,7 @@ for (const [place, start] of placesWithPlugin())
       );
       assert.deepEqual(failed, []);
       await netbox.remove('/virtualization/virtual-machines/', plan.orphans[0]?.id ?? 0);
-      assert.deepEqual(await inside(), {});
+      assert.deepEqual(await agentInterfaces(), {});
     });
   });
 
@@ -278,12 +278,12 @@ describe('a token that cannot view one kind of guest part record', () => {
       const netbox = await startStandIn({ hasPlugin: true });
       try {
         await registerEndpoint(netbox);
-        await update(netbox, web({ cloudInit, ...reporting({ eth0: card(0, '10.1.0.5/24') }) }));
+        await update(netbox, web({ cloudInit, ...reporting({ eth0: buildNic(0, '10.1.0.5/24') }) }));
         (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
-          path === `${own}/${route}/` ? { status: 403, body: '{"detail":"No permission."}' } : null;
+          path === `${pluginPath}/${route}/` ? { status: 403, body: '{"detail":"No permission."}' } : null;
         const fleet = web({
           cloudInit,
-          ...reporting({ eth0: card(0, '10.1.0.5/24'), eth1: card(1, '10.3.0.5/24') }),
+          ...reporting({ eth0: buildNic(0, '10.1.0.5/24'), eth1: buildNic(1, '10.3.0.5/24') }),
         });
         const { plan, outcome } = await update(netbox, fleet);
         assert.deepEqual(

@@ -7,14 +7,14 @@ import { type NetBoxUnderTest, places, placesWithPlugin } from '../../../support
 const vms = '/virtualization/virtual-machines/';
 const clusters = '/virtualization/clusters/';
 const devices = '/dcim/devices/';
-const own = '/plugins/proxbox';
+const pluginPath = '/plugins/proxbox';
 
 const namesOf = async (netbox: NetBoxUnderTest, path: string): Promise<string[]> =>
   (await netbox.all(path)).map(({ name }) => String(name)).sort();
 
-for (const [place, start] of places())
-  describe(`a cluster that another configuration synced under another key, in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of places())
+  describe(`a cluster that another configuration synced under another key, in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
       netbox = await start();
@@ -58,9 +58,9 @@ for (const [place, start] of places())
     });
   });
 
-for (const [place, start] of placesWithPlugin())
-  describe(`objects that another plugin backend synced, in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of placesWithPlugin())
+  describe(`objects that another plugin backend synced, in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
       netbox = await start();
@@ -77,7 +77,7 @@ for (const [place, start] of placesWithPlugin())
     });
 
     it('are matched by their links and VMIDs regardless of their names', async () => {
-      const endpoint = await netbox.put(`${own}/endpoints/proxmox/`, {
+      const endpoint = await netbox.put(`${pluginPath}/endpoints/proxmox/`, {
         name: 'prod',
         domain: host,
         port: 8006,
@@ -102,13 +102,13 @@ for (const [place, start] of placesWithPlugin())
         device_type: await netbox.put('/dcim/device-types/', { model: 'R650', slug: 'r650', manufacturer }),
         role: await netbox.put('/dcim/device-roles/', { name: 'Server', slug: 'server' }),
       });
-      await netbox.put(`${own}/proxmox-clusters/`, {
+      await netbox.put(`${pluginPath}/proxmox-clusters/`, {
         endpoint,
         name: 'prod',
         mode: 'cluster',
         netbox_cluster: cluster,
       });
-      await netbox.put(`${own}/proxmox-nodes/`, {
+      await netbox.put(`${pluginPath}/proxmox-nodes/`, {
         endpoint,
         name: 'pve1',
         ip_address: '10.0.0.11',
@@ -119,9 +119,9 @@ for (const [place, start] of placesWithPlugin())
         ['shop', 101],
         ['old', 109],
       ] as const) {
-        const machine = await netbox.put(vms, { name, cluster, tags: [tag] });
-        await netbox.put(`${own}/sync-state/virtual-machines/`, {
-          virtual_machine: machine,
+        const vm = await netbox.put(vms, { name, cluster, tags: [tag] });
+        await netbox.put(`${pluginPath}/sync-state/virtual-machines/`, {
+          virtual_machine: vm,
           proxmox_vm_id: vmid,
           proxmox_cluster_name: 'prod',
         });

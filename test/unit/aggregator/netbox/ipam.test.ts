@@ -15,7 +15,7 @@ import {
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards, addresses } = paths;
+const { vms, cards: interfaces, addresses } = paths;
 
 const reporting = (...own: string[]) =>
   fleetOf({ guests: { 101: { parts: { nics: nicWith(101, ...own) } } } });
@@ -97,7 +97,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const other = await netbox.put(vms, { name: 'firewall', cluster: await putCluster(netbox, 'Other') });
     await netbox.put(addresses, {
       address: '10.50.0.8/24',
-      ...on(await netbox.put(cards, { virtual_machine: other, name: 'eth0' })),
+      ...on(await netbox.put(interfaces, { virtual_machine: other, name: 'eth0' })),
     });
     await netbox.put('/ipam/ip-ranges/', {
       start_address: '10.50.0.100/24',
@@ -161,11 +161,11 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     await netbox.put(addresses, { address: '10.1.0.5/24' });
     Object.assign(netbox.standIn ?? {}, {
       interfere: ({ method, path }: { method: string; path: string }) =>
-        method === 'POST' && path === cards ? { status: 400, body: '{"name":["Not\\nthis one."]}' } : null,
+        method === 'POST' && path === interfaces ? { status: 400, body: '{"name":["Not\\nthis one."]}' } : null,
     });
     const { outcome } = await update(netbox, reporting('10.1.0.5/24'), { adopt: ['all'] });
     assert.equal(
-      outcome?.failed.find(({ change }) => change.kind === 'vmInterface')?.why,
+      outcome?.failed.find(({ change }) => change.kind === 'vmInterface')?.message,
       'name: Not this one.',
     );
     assert.deepEqual(

@@ -17,7 +17,7 @@ import {
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards, devices, clusters, addresses } = paths;
+const { vms, cards: interfaces, devices, clusters, addresses } = paths;
 
 const questionsOf = ({ plan }: Awaited<ReturnType<typeof update>>) =>
   plan.questions.map(({ key, id }) => [key, id]);
@@ -65,14 +65,14 @@ describeOnNetBox('matching', (use, isReal) => {
     const vm = await netbox.put(vms, { name: 'Web shop', cluster: await putCluster(netbox, 'Legacy') });
     await netbox.put(paths.macs, {
       mac_address: macOf(101),
-      ...on(await netbox.put(cards, { virtual_machine: vm, name: 'eth0' })),
+      ...on(await netbox.put(interfaces, { virtual_machine: vm, name: 'eth0' })),
     });
     assert.deepEqual(questionsOf(await update(netbox, fleet)), [
       ['device:prod/pve1', device],
       ['vm:prod/101', vm],
     ]);
     await settle(netbox, fleet, { adopt: ['all'] });
-    for (const path of [devices, vms, cards, paths.macs])
+    for (const path of [devices, vms, interfaces, paths.macs])
       assert.equal((await netbox.all(path)).length, 1, path);
   });
 
@@ -165,7 +165,7 @@ describeOnNetBox('matching', (use, isReal) => {
     assert.deepEqual([plan.orphans, (await netbox.all(vms)).length], [[], 1]);
     const { id: cluster, scope_id: site } = await netbox.named(clusters, 'edge');
     assert.deepEqual(await valuesOf(netbox, vms, id, 'cluster', 'site'), [cluster, site]);
-    const vlan = plain((await netbox.all(cards))[0]?.untagged_vlan);
+    const vlan = plain((await netbox.all(interfaces))[0]?.untagged_vlan);
     assert.deepEqual(await valuesOf(netbox, '/ipam/vlans/', vlan, 'site'), [site]);
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { kindFacts } from '../../../../src/netbox/kinds.ts';
+import { kindDefinitions } from '../../../../src/netbox/kinds.ts';
 import { netboxFields } from '../../../support/netbox/netboxFields.ts';
 import { itWith, referenceData } from '../../../support/referenceData.ts';
 
@@ -28,7 +28,7 @@ describe("the stand-in's NetBox schema", () => {
         // Hardware discovery writes these outside the sync's plan.
         .filter((path) => !path.endsWith('/sync-state/interfaces/'))
         .sort(),
-      Object.values(kindFacts)
+      Object.values(kindDefinitions)
         .map(({ path }) => path)
         .sort(),
     );
@@ -46,12 +46,12 @@ describe("the stand-in's NetBox schema", () => {
       const schema = components.schemas[name] ?? assert.fail(`${path} has no schema`);
       for (const [field, facts] of Object.entries(fields)) {
         const known = schema.properties?.[field] ?? assert.fail(`${path} has no field ${field}`);
-        const place = `${path} ${field}`;
-        assert.equal(schema.required?.includes(field) === true, facts.isRequired === true, place);
+        const target = `${path} ${field}`;
+        assert.equal(schema.required?.includes(field) === true, facts.isRequired === true, target);
         if (facts.maxLength !== undefined)
-          assert.equal(known.maxLength ?? known.oneOf?.[0]?.maxLength, facts.maxLength, place);
+          assert.equal(known.maxLength ?? known.oneOf?.[0]?.maxLength, facts.maxLength, target);
         for (const choice of facts.choices ?? [])
-          assert.ok(known.enum?.includes(choice), `${place} ${choice}`);
+          assert.ok(known.enum?.includes(choice), `${target} ${choice}`);
       }
     }
   });

@@ -16,7 +16,7 @@ import {
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards, disks, addresses } = paths;
+const { vms, cards: interfaces, disks, addresses } = paths;
 
 describeOnNetBox('ownership per field', (use, isReal) => {
   it('keeps everything that a user entered on an adopted VM and its parts', async () => {
@@ -36,19 +36,19 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       size: 20_000,
       description: 'System',
     });
-    const card = await netbox.put(cards, { virtual_machine: vm, name: 'net0', enabled: false });
-    const mac = await netbox.put(paths.macs, { mac_address: '02:00:00:00:00:01', ...on(card) });
-    await netbox.change(cards, card, { primary_mac_address: mac });
+    const nic = await netbox.put(interfaces, { virtual_machine: vm, name: 'net0', enabled: false });
+    const mac = await netbox.put(paths.macs, { mac_address: '02:00:00:00:00:01', ...on(nic) });
+    await netbox.change(interfaces, nic, { primary_mac_address: mac });
     const address = await netbox.put(addresses, {
       address: '10.1.0.102/24',
       dns_name: 'www.example.net',
       status: 'dhcp',
-      ...on(card),
+      ...on(nic),
     });
     const entered = async () => [
       await valuesOf(netbox, vms, vm, 'comments'),
       await valuesOf(netbox, disks, disk, 'size', 'description'),
-      await valuesOf(netbox, cards, card, 'enabled', 'primary_mac_address'),
+      await valuesOf(netbox, interfaces, nic, 'enabled', 'primary_mac_address'),
       await valuesOf(netbox, paths.macs, mac, 'mac_address'),
       await valuesOf(netbox, addresses, address, 'address', 'dns_name', 'status', 'assigned_object_id'),
     ];
@@ -197,8 +197,8 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       type: 'integer',
       object_types: ['virtualization.vminterface'],
     });
-    const [vm, card] = [Number((await netbox.all(vms))[0]?.id), Number((await netbox.all(cards))[0]?.id)];
-    await netbox.change(cards, card, { custom_fields: { proxbox_vlan: 20 } });
+    const [vm, nic] = [Number((await netbox.all(vms))[0]?.id), Number((await netbox.all(interfaces))[0]?.id)];
+    await netbox.change(interfaces, nic, { custom_fields: { proxbox_vlan: 20 } });
     await netbox.change(vms, vm, {
       custom_fields: { proxbox: { id: 'prod/101', name: 'guest-101', tags: ['old'], comments: true } },
     });
@@ -213,6 +213,6 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     const { comments, tags, primary_ip4: primary } = await netbox.named(vms, 'guest-101');
     assert.deepEqual([comments, (tags as unknown[]).length, await netbox.all(disks)], ['', 1, []]);
     assert.deepEqual(await valuesOf(netbox, addresses, plain(primary), 'address'), ['10.1.0.9/16']);
-    assert.deepEqual(await valuesOf(netbox, cards, card, 'untagged_vlan', 'mode'), [null, null]);
+    assert.deepEqual(await valuesOf(netbox, interfaces, nic, 'untagged_vlan', 'mode'), [null, null]);
   });
 });

@@ -31,9 +31,9 @@ const rolesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
 const devicesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
   (await netbox.all('/dcim/devices/')).map(({ name }) => name);
 
-for (const [place, start] of placesWithPlugin())
-  describe(`the plugin's global settings in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of placesWithPlugin())
+  describe(`the plugin's global settings in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     let endpoint: number;
 

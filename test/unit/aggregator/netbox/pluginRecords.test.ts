@@ -9,7 +9,7 @@ import {
 import { update } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
 
-const own = '/plugins/proxbox';
+const pluginPath = '/plugins/proxbox';
 const idOf = (value: unknown): unknown => (value as { id?: number } | null)?.id ?? value ?? null;
 
 const storage = {
@@ -38,7 +38,7 @@ const extras: ClusterExtras = {
       volume: 'nas:backup/vzdump-qemu-101.vma.zst',
       storage: 'nas',
       vmid: 101,
-      atS: 1_790_000_000,
+      timeSeconds: 1_790_000_000,
       sizeBytes: 3 * 2 ** 30,
       format: 'vma.zst',
       subtype: 'qemu',
@@ -54,8 +54,8 @@ const extras: ClusterExtras = {
       type: 'qmstart',
       vmid: 101,
       user: 'root@pam',
-      startS: 1_790_000_000,
-      endS: 1_790_000_003,
+      startSeconds: 1_790_000_000,
+      endSeconds: 1_790_000_003,
       result: 'OK',
     },
   ],
@@ -68,7 +68,7 @@ const extras: ClusterExtras = {
       source: null,
       schedule: '*/30',
       comment: null,
-      isOff: false,
+      isDisabled: false,
     },
   ],
   backupJobs: [backupJob],
@@ -81,9 +81,9 @@ const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapsh
   extras: new Map([['prod', { ...extras, ...more }]]),
 });
 
-for (const [place, start] of placesWithPlugin())
-  describe(`the plugin's records in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of placesWithPlugin())
+  describe(`the plugin's records in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {
@@ -98,8 +98,8 @@ for (const [place, start] of placesWithPlugin())
       await register();
       const disks = [{ key: 'scsi0', sizeBytes: 2 ** 30, storage: 'nas' }];
       await update(netbox, withRecords({}, { snapshots, disks }));
-      const [snapshot] = await netbox.all(`${own}/snapshots/`);
-      assert.equal(idOf(snapshot?.proxmox_storage), (await netbox.named(`${own}/storage/`, 'nas')).id);
+      const [snapshot] = await netbox.all(`${pluginPath}/snapshots/`);
+      assert.equal(idOf(snapshot?.proxmox_storage), (await netbox.named(`${pluginPath}/storage/`, 'nas')).id);
     });
 
     it('determine the site, tenant and device names, also in an incremental sync', async () => {
@@ -111,8 +111,8 @@ for (const [place, start] of placesWithPlugin())
       await update(netbox, fleet, { changed: ['vm:prod/101'] });
       const device = await netbox.named('/dcim/devices/', 'pve1.prod');
       const cluster = await netbox.named('/virtualization/clusters/', 'prod');
-      const machine = await netbox.named('/virtualization/virtual-machines/', 'web');
-      assert.deepEqual([device.site, device.tenant, cluster.tenant, machine.tenant].map(idOf), [
+      const vm = await netbox.named('/virtualization/virtual-machines/', 'web');
+      assert.deepEqual([device.site, device.tenant, cluster.tenant, vm.tenant].map(idOf), [
         site,
         tenant,
         tenant,
@@ -126,21 +126,21 @@ for (const [place, start] of placesWithPlugin())
       const endpoint = await register();
       const { outcome } = await update(netbox, withRecords());
       assert.deepEqual(outcome?.failed, []);
-      const [cluster] = await netbox.all(`${own}/proxmox-clusters/`);
+      const [cluster] = await netbox.all(`${pluginPath}/proxmox-clusters/`);
       assert.equal(idOf(cluster?.endpoint), endpoint);
       assert.equal(
         idOf(cluster?.netbox_cluster),
         (await netbox.named('/virtualization/clusters/', 'prod')).id,
       );
-      const [node] = await netbox.all(`${own}/proxmox-nodes/`);
+      const [node] = await netbox.all(`${pluginPath}/proxmox-nodes/`);
       assert.equal(idOf(node?.netbox_device), (await netbox.named('/dcim/devices/', 'pve1')).id);
-      const [state] = await netbox.all(`${own}/sync-state/virtual-machines/`);
+      const [state] = await netbox.all(`${pluginPath}/sync-state/virtual-machines/`);
       assert.deepEqual([idOf(state?.proxmox_node), state?.proxmox_vm_id], [node?.id, 101]);
       assert.deepEqual([state?.proxmox_qemu_agent, state?.proxmox_unprivileged_container], [true, null]);
       assert.equal(state?.proxmox_link, `https://${host}:8006/#v1:0:=qemu%2F101`);
       for (const path of ['snapshots', 'backups', 'task-history', 'replications', 'backup-routines'])
-        assert.equal((await netbox.all(`${own}/${path}/`)).length, 1, path);
-      assert.partialDeepStrictEqual((await netbox.all(`${own}/storage/`))[0], {
+        assert.equal((await netbox.all(`${pluginPath}/${path}/`)).length, 1, path);
+      assert.partialDeepStrictEqual((await netbox.all(`${pluginPath}/storage/`))[0], {
         ...storage,
         tags: [{ slug: 'proxbox' }],
       });
@@ -164,11 +164,11 @@ for (const [place, start] of placesWithPlugin())
       );
       assert.deepEqual(outcome?.failed, []);
       const statusOf = async (path: string) =>
-        (await netbox.all(`${own}/${path}/`)).map(({ status }) => (status as { value: string }).value);
+        (await netbox.all(`${pluginPath}/${path}/`)).map(({ status }) => (status as { value: string }).value);
       for (const path of ['snapshots', 'replications', 'backup-routines'])
         assert.deepEqual(await statusOf(path), ['stale'], path);
-      assert.deepEqual(await netbox.all(`${own}/backups/`), []);
-      assert.equal((await netbox.all(`${own}/task-history/`)).length, 1);
+      assert.deepEqual(await netbox.all(`${pluginPath}/backups/`), []);
+      assert.equal((await netbox.all(`${pluginPath}/task-history/`)).length, 1);
     });
 
     it('cost no request for backups if the Proxmox token cannot list any', async () => {
@@ -182,7 +182,7 @@ for (const [place, start] of placesWithPlugin())
     it('clear removed values, and never report an unknown state as healthy', async () => {
       await register();
       await update(netbox, withRecords({ backupJobs: [{ ...backupJob, node: 'pve1' }] }));
-      const routine = async () => (await netbox.all(`${own}/backup-routines/`))[0];
+      const routine = async () => (await netbox.all(`${pluginPath}/backup-routines/`))[0];
       assert.notEqual(idOf((await routine())?.node), null);
       const fleet = withRecords({
         backupJobs: [{ ...backupJob, storage: null }],
@@ -197,17 +197,17 @@ for (const [place, start] of placesWithPlugin())
       };
       const { outcome } = await update(netbox, { ...fleet, records: { ...fleet.records, ...unknown } });
       assert.deepEqual(outcome?.failed, []);
-      const { node, storage: place } = (await routine()) ?? assert.fail();
-      assert.deepEqual([node, place], [null, null]);
-      assert.equal((await netbox.all(`${own}/storage/`))[0]?.path, null);
-      assert.equal((await netbox.all(`${own}/proxmox-clusters/`))[0]?.quorate, false);
-      assert.equal((await netbox.all(`${own}/proxmox-nodes/`))[0]?.online, false);
+      const { node, storage: target } = (await routine()) ?? assert.fail();
+      assert.deepEqual([node, target], [null, null]);
+      assert.equal((await netbox.all(`${pluginPath}/storage/`))[0]?.path, null);
+      assert.equal((await netbox.all(`${pluginPath}/proxmox-clusters/`))[0]?.quorate, false);
+      assert.equal((await netbox.all(`${pluginPath}/proxmox-nodes/`))[0]?.online, false);
     });
 
     it('are skipped for a cluster without a plugin endpoint', async () => {
       const { plan, outcome } = await update(netbox, withRecords());
       assert.deepEqual(outcome?.failed, []);
-      assert.deepEqual(await netbox.all(`${own}/proxmox-clusters/`), []);
+      assert.deepEqual(await netbox.all(`${pluginPath}/proxmox-clusters/`), []);
       assert.ok(plan.remarks.some(({ code }) => code === netboxFindingMessages.noPluginEndpoint.code));
     });
   });

@@ -10,9 +10,9 @@ const vms = '/virtualization/virtual-machines/';
 const rule = (pattern: string, slug: string): Row => ({ pattern, tenant_slug: slug });
 const block = (json: string): string => `\`\`\`netbox-metadata\n${json}\n\`\`\``;
 
-for (const [place, start] of placesWithPlugin())
-  describe(`the plugin's tenant rules and description metadata in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of placesWithPlugin())
+  describe(`the plugin's tenant rules and description metadata in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     let endpoint: number;
     let acme: number;

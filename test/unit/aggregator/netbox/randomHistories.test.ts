@@ -5,11 +5,11 @@ import { type NetBoxUnderTest, realNetBox, useRealNetBox } from '../../../suppor
 import { RandomHistory } from '../../../support/netbox/randomHistory.ts';
 
 const real = realNetBox();
-const places: [string, number, () => NetBoxUnderTest][] = [['the stand-in', 200, inProcessNetBox]];
-if (real !== null) places.push(['a real NetBox', 10, () => useRealNetBox(real)]);
+const targets: [string, number, () => NetBoxUnderTest][] = [['the stand-in', 200, inProcessNetBox]];
+if (real !== null) targets.push(['a real NetBox', 10, () => useRealNetBox(real)]);
 
-for (const [place, count, open] of places)
-  describe(`random histories of manual edits, Proxmox changes and syncs on ${place}`, () => {
+for (const [target, count, open] of targets)
+  describe(`random histories of manual edits, Proxmox changes and syncs on ${target}`, () => {
     it(`lose no manual value, create no duplicate and need no second run (${count} seeds)`, async function () {
       this.timeout(count === 10 ? 3_600_000 : 600_000);
       const totals = { syncs: 0, manualValues: 0, questions: 0, deletions: 0 };

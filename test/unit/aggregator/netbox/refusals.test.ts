@@ -9,7 +9,7 @@ import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netb
 const vms = '/virtualization/virtual-machines/';
 
 /** Replaces NetBox's response to every request. */
-const answering =
+const respondWith =
   (status: number, body: string, headers: Record<string, string> = {}): Interference =>
   () => ({ status, body, headers });
 
@@ -29,7 +29,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
   const guests = { 101: {}, 102: {}, 103: {}, 104: {} };
 
   it('reports a login page in front of NetBox', async () => {
-    interfere(answering(200, '<!doctype html><title>Sign in</title>', { 'content-type': 'text/html' }));
+    interfere(respondWith(200, '<!doctype html><title>Sign in</title>', { 'content-type': 'text/html' }));
     await assert.rejects(
       update(netbox, fleetOf()),
       messagePattern(netboxSyncMessages.htmlResponse, { status: 200, title: ' ("Sign in")' }),
@@ -45,7 +45,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
   });
 
   it('rejects a version that is too old', async () => {
-    interfere(answering(200, '{"results":[]}', { 'api-version': '4.4' }));
+    interfere(respondWith(200, '{"results":[]}', { 'api-version': '4.4' }));
     await assert.rejects(
       update(netbox, fleetOf()),
       messagePattern(netboxSyncMessages.versionTooOld, { version: '4.4', minVersion: '4.5' }),
@@ -63,7 +63,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
 
   it('does not follow a redirect to another host', async () => {
     const elsewhere = await startStandIn();
-    interfere(answering(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
+    interfere(respondWith(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
     await assert.rejects(update(netbox, fleetOf()), (error: Error) => {
       assert.match(
         error.message,
@@ -96,7 +96,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       );
       const { outcome } = await update(netbox, fleetOf({ guests }));
       const [rejected] = outcome?.failed ?? [];
-      assert.deepEqual([rejected?.change.key, rejected?.why], ['vm:prod/103', why]);
+      assert.deepEqual([rejected?.change.key, rejected?.message], ['vm:prod/103', why]);
       assert.deepEqual(
         (await netbox.all(vms)).map(({ name }) => name),
         ['guest-101', 'guest-102', 'guest-104'],
@@ -112,7 +112,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
     );
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(
-      [...new Set(outcome?.failed.map(({ change, why }) => `${change.kind}: ${why}`))],
+      [...new Set(outcome?.failed.map(({ change, message: why }) => `${change.kind}: ${why}`))],
       ['disk: You do not have permission to perform this action.'],
     );
     assert.equal((await netbox.all('/virtualization/interfaces/')).length, 4);
@@ -130,7 +130,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
     );
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(
-      outcome?.failed.slice(0, 4).map(({ change, why }) => `${change.label}: ${why}`),
+      outcome?.failed.slice(0, 4).map(({ change, message: why }) => `${change.label}: ${why}`),
       [
         'proxbox: You do not have permission to perform this action.',
         'proxmox_vm_id: You do not have permission to perform this action.',
@@ -156,7 +156,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       fleetOf({ guests: { ...guests, 101: { parts: { disks: [] } } } }),
     );
     assert.deepEqual(
-      outcome?.failed.map(({ change, why }) => `${change.label} ${why}`),
+      outcome?.failed.map(({ change, message: why }) => `${change.label} ${why}`),
       [
         `guest-101 scsi0 ${netboxSyncMessages.removalFailed({ reason: 'You do not have permission to perform this action.' })}`,
       ],
@@ -228,7 +228,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
         .sort();
     };
     await update(netbox, fleet);
-    const whole = await snapshot();
+    const expected = await snapshot();
     const writes = netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? 0;
     assert.ok(writes > 10);
     for (let last = 0; last <= writes; last += 3) {
@@ -244,7 +244,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       interfere(() => null);
       const { outcome } = await update(netbox, fleet);
       assert.deepEqual(outcome?.failed, []);
-      assert.deepEqual(await snapshot(), whole, `interrupted after ${last} writes`);
+      assert.deepEqual(await snapshot(), expected, `interrupted after ${last} writes`);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     }
   });

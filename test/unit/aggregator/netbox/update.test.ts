@@ -6,7 +6,7 @@ import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts
 import { type NetBoxUnderTest, places } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
-const cards = '/virtualization/interfaces/';
+const interfaces = '/virtualization/interfaces/';
 const disks = '/virtualization/virtual-disks/';
 const addresses = '/ipam/ip-addresses/';
 const clusters = '/virtualization/clusters/';
@@ -19,11 +19,11 @@ const slugsOf = (row: Record<string, unknown>): string[] =>
   (row.tags as { slug: string }[]).map(({ slug }) => slug).sort();
 
 const failuresOf = (outcome: WriteOutcome | null): string[] =>
-  (outcome?.failed ?? []).map(({ change, why }) => `${change.label}: ${why}`);
+  (outcome?.failed ?? []).map(({ change, message: why }) => `${change.label}: ${why}`);
 
-for (const [place, start] of places())
-  describe(`a sync to ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of places())
+  describe(`a sync to ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {
@@ -51,15 +51,15 @@ for (const [place, start] of places())
       assert.equal(web.vcpus, 4);
       assert.deepEqual(slugsOf(web), ['front', 'proxbox']);
       assert.equal((web.custom_fields as Record<string, unknown>).proxmox_vm_id, 101);
-      const card = (await netbox.all(cards)).find((row) => idOf(row.virtual_machine) === web.id);
+      const nic = (await netbox.all(interfaces)).find((row) => idOf(row.virtual_machine) === web.id);
       assert.equal(
-        (card?.primary_mac_address as { mac_address?: string } | undefined)?.mac_address,
+        (nic?.primary_mac_address as { mac_address?: string } | undefined)?.mac_address,
         'BC:24:11:00:00:65',
       );
       const address = (await netbox.all(addresses)).find((row) => row.id === idOf(web.primary_ip4));
       assert.equal(address?.address, '10.1.0.102/16');
       assert.equal(address?.dns_name, 'host-101');
-      assert.equal(address?.assigned_object_id, card?.id);
+      assert.equal(address?.assigned_object_id, nic?.id);
       assert.deepEqual(
         (await netbox.all(disks)).map((row) => [row.name, row.size, row.description]),
         [
@@ -170,18 +170,18 @@ for (const [place, start] of places())
     });
 
     it('puts long notes into the comments, and clears only comments that it wrote', async () => {
-      const noted = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
-      await update(netbox, noted('Shop\n\nAsk Ada first'));
+      const withNotes = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
+      await update(netbox, withNotes('Shop\n\nAsk Ada first'));
       const described = async () => {
         const { description, comments } = await netbox.named(vms, 'guest-101');
         return [description, comments];
       };
       assert.deepEqual(await described(), ['Shop', 'Shop\n\nAsk Ada first']);
-      await update(netbox, noted('Shop'));
+      await update(netbox, withNotes('Shop'));
       assert.deepEqual(await described(), ['Shop', '']);
       const { id } = await netbox.named(vms, 'guest-101');
       await netbox.change(vms, Number(id), { comments: 'by hand' });
-      assert.deepEqual((await update(netbox, noted('Shop'))).plan.changes, []);
+      assert.deepEqual((await update(netbox, withNotes('Shop'))).plan.changes, []);
     });
 
     it('renames a VM and removes tags that the guest no longer has', async () => {
@@ -198,20 +198,20 @@ for (const [place, start] of places())
     it('asks about a manually entered VM, and adopts it without a duplicate', async () => {
       await update(netbox, fleetOf());
       const cluster = await netbox.named(clusters, 'prod');
-      const byHand = await netbox.put(vms, { name: 'Web', cluster: cluster.id, description: 'by hand' });
+      const manual = await netbox.put(vms, { name: 'Web', cluster: cluster.id, description: 'by hand' });
       const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } });
 
       const prompted = await update(netbox, fleet);
       assert.deepEqual(
         prompted.plan.questions.map(({ key, id }) => [key, id]),
-        [['vm:prod/101', byHand]],
+        [['vm:prod/101', manual]],
       );
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['Web', 'db']);
 
       const adopted = await update(netbox, fleet, { adopt: ['vm:prod/101'] });
       assert.deepEqual(failuresOf(adopted.outcome), []);
       const web = await netbox.named(vms, 'Web');
-      assert.equal(web.id, byHand);
+      assert.equal(web.id, manual);
       assert.equal(web.description, 'by hand');
       assert.equal(web.memory, 4096);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
@@ -220,22 +220,22 @@ for (const [place, start] of places())
     it('keeps the manually entered interface and disk of an adopted VM', async () => {
       await update(netbox, fleetOf());
       const cluster = (await netbox.named(clusters, 'prod')).id;
-      const machine = await netbox.put(vms, { name: 'web', cluster });
-      const card = await netbox.put(cards, { virtual_machine: machine, name: 'ens18' });
-      await netbox.put(disks, { virtual_machine: machine, name: 'Disk 1', size: 20_000 });
+      const vm = await netbox.put(vms, { name: 'web', cluster });
+      const nic = await netbox.put(interfaces, { virtual_machine: vm, name: 'ens18' });
+      await netbox.put(disks, { virtual_machine: vm, name: 'Disk 1', size: 20_000 });
       const type = 'virtualization.vminterface';
       const address = '10.1.0.102/16';
       const ip = await netbox.put(addresses, {
         address,
         assigned_object_type: type,
-        assigned_object_id: card,
+        assigned_object_id: nic,
       });
-      await netbox.change(vms, machine, { primary_ip4: ip });
+      await netbox.change(vms, vm, { primary_ip4: ip });
       const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
       const { plan, outcome } = await update(netbox, fleet, { adopt: ['vm:prod/101'] });
       assert.deepEqual([plan.problems, failuresOf(outcome)], [[], []]);
       assert.deepEqual(
-        (await netbox.all(cards)).map((row) => [
+        (await netbox.all(interfaces)).map((row) => [
           row.name,
           (row.primary_mac_address as { mac_address?: string } | null)?.mac_address,
         ]),
@@ -280,11 +280,11 @@ for (const [place, start] of places())
     it('reports the object that NetBox rejected, and writes the rest', async () => {
       const fleet = fleetOf({ guests: { 101: { maxMemoryBytes: 2 ** 60 }, 102: {}, 103: {} } });
       const { outcome } = await update(netbox, fleet);
-      const rejected = outcome?.failed.map(({ change, why }) => [change.key, why]) ?? [];
+      const rejected = outcome?.failed.map(({ change, message: why }) => [change.key, why]) ?? [];
       assert.match(String(rejected.find(([key]) => key === 'vm:prod/101')?.[1]), /^memory: /);
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['guest-102', 'guest-103']);
-      const mended = await update(netbox, fleetOf({ guests: { 101: {}, 102: {}, 103: {} } }));
-      assert.deepEqual(failuresOf(mended.outcome), []);
+      const repaired = await update(netbox, fleetOf({ guests: { 101: {}, 102: {}, 103: {} } }));
+      assert.deepEqual(failuresOf(repaired.outcome), []);
       assert.equal((await netbox.all(vms)).length, 3);
     });
 
@@ -397,7 +397,7 @@ for (const [place, start] of places())
       const berlin = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const type = await netbox.put('/virtualization/cluster-types/', { name: 'Any', slug: 'any' });
       const scope = { scope_type: 'dcim.site', scope_id: berlin };
-      const byHand = await netbox.put(clusters, { name: 'prod', type, ...scope });
+      const manual = await netbox.put(clusters, { name: 'prod', type, ...scope });
       const first = await update(netbox, fleetOf({ guests: { 101: {} } }), { adopt: ['cluster:prod'] });
       assert.deepEqual(failuresOf(first.outcome), []);
       const site = await netbox.put('/dcim/sites/', { name: 'Hamburg', slug: 'hamburg' });
@@ -405,7 +405,7 @@ for (const [place, start] of places())
       assert.equal(idOf(device.site), berlin);
 
       await netbox.change(devices, Number(device.id), { site, cluster: null });
-      await netbox.change(clusters, byHand, { scope_id: site });
+      await netbox.change(clusters, manual, { scope_id: site });
       const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
       const grown = fleetOf({ nodes, guests: { 101: {}, 102: { node: 'pve2' } } });
       assert.deepEqual(failuresOf((await update(netbox, grown)).outcome), []);
@@ -444,9 +444,9 @@ for (const [place, start] of places())
       assert.deepEqual(failuresOf(outcome), []);
       const renamed = fleetOf({ guests: { 101: { status: 'stopped' }, 102: { name: 'web' } } });
       await update(netbox, renamed, { changed: ['vm:prod/102'] });
-      const machines = await netbox.all(vms);
+      const vmRows = await netbox.all(vms);
       assert.deepEqual(
-        machines.map((row) => [row.name, (row.custom_fields as Record<string, unknown>).proxmox_vm_id]),
+        vmRows.map((row) => [row.name, (row.custom_fields as Record<string, unknown>).proxmox_vm_id]),
         [
           ['guest-101', 101],
           ['web', 102],
@@ -465,9 +465,9 @@ for (const [place, start] of places())
       });
       const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
       assert.deepEqual(failuresOf(outcome), []);
-      const made = [...(await netbox.all(vms)), ...(await netbox.all(disks))];
+      const created = [...(await netbox.all(vms)), ...(await netbox.all(disks))];
       assert.deepEqual(
-        made.map((row) => (row.custom_fields as Record<string, unknown>).tier),
+        created.map((row) => (row.custom_fields as Record<string, unknown>).tier),
         ['silver', 'silver'],
       );
     });
@@ -525,19 +525,19 @@ for (const [place, start] of places())
     it("gives an orphan's address to its successor, and its name once that is available", async () => {
       const first = { name: 'web', parts: { hostName: 'web' } };
       await update(netbox, fleetOf({ guests: { 101: first } }));
-      const anew = fleetOf({
+      const recreated = fleetOf({
         guests: { 102: { name: 'web', parts: { ...first.parts, nics: nicWith(102, '10.1.0.102/16') } } },
       });
-      const { plan, outcome } = await update(netbox, anew);
+      const { plan, outcome } = await update(netbox, recreated);
       assert.deepEqual([plan.problems, failuresOf(outcome)], [[], []]);
-      const machine = await netbox.named(vms, 'web (2)');
-      const primary = (await netbox.all(addresses)).find(({ id }) => id === idOf(machine.primary_ip4));
+      const vm = await netbox.named(vms, 'web (2)');
+      const primary = (await netbox.all(addresses)).find(({ id }) => id === idOf(vm.primary_ip4));
       assert.equal(primary?.address, '10.1.0.102/16');
-      assert.deepEqual((await update(netbox, anew)).plan.changes, []);
+      assert.deepEqual((await update(netbox, recreated)).plan.changes, []);
       await netbox.remove(vms, Number((await netbox.named(vms, 'web')).id));
-      await update(netbox, anew);
-      assert.equal((await netbox.named(vms, 'web')).id, machine.id);
-      assert.deepEqual((await update(netbox, anew)).plan.changes, []);
+      await update(netbox, recreated);
+      assert.equal((await netbox.named(vms, 'web')).id, vm.id);
+      assert.deepEqual((await update(netbox, recreated)).plan.changes, []);
     });
 
     it('lists orphaned VMs only for a completely read cluster, without changing them', async () => {

@@ -9,7 +9,7 @@ import { type NetBoxUnderTest, places, startStandIn } from '../../../support/net
 
 const vlans = '/ipam/vlans/';
 const groups = '/ipam/vlan-groups/';
-const cards = '/virtualization/interfaces/';
+const interfaces = '/virtualization/interfaces/';
 const sites = { prod: 'berlin', lab: 'berlin' };
 
 /** Returns a fleet whose guests have these VLAN tags, by VMID. */
@@ -27,16 +27,16 @@ function tagged(tags: Readonly<Record<number, number | null>>, key = 'prod'): Fl
 }
 
 /** Mode and name of the VLAN of each interface. */
-async function vlansOf(netbox: NetBoxUnderTest, path = cards): Promise<unknown[][]> {
+async function vlansOf(netbox: NetBoxUnderTest, path = interfaces): Promise<unknown[][]> {
   return (await netbox.all(path)).map(({ mode, untagged_vlan: vlan }) => [
     (mode as Row | null)?.value ?? null,
     (vlan as Row | null)?.name ?? null,
   ]);
 }
 
-for (const [place, start] of places())
-  describe(`VLANs in ${place}`, function () {
-    this.timeout(place.includes('real') ? 300_000 : 30_000);
+for (const [target, start] of places())
+  describe(`VLANs in ${target}`, function () {
+    this.timeout(target.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     let berlin: number;
 
@@ -108,10 +108,10 @@ for (const [place, start] of places())
 
     it("follow the Proxmox tag, and keep users' choices", async () => {
       await update(netbox, tagged({ 101: 20, 102: 20, 103: null, 104: 20 }), { sites });
-      const [, , third, fourth] = await netbox.all(cards);
-      const byHand = await netbox.put(vlans, { vid: 99, name: 'by hand' });
-      await netbox.change(cards, Number(third?.id), { mode: 'access', untagged_vlan: byHand });
-      await netbox.change(cards, Number(fourth?.id), { mode: 'tagged' });
+      const [, , third, fourth] = await netbox.all(interfaces);
+      const manual = await netbox.put(vlans, { vid: 99, name: 'by hand' });
+      await netbox.change(interfaces, Number(third?.id), { mode: 'access', untagged_vlan: manual });
+      await netbox.change(interfaces, Number(fourth?.id), { mode: 'tagged' });
       const fleet = tagged({ 101: 30, 102: null, 103: null, 104: 30 });
       assert.equal((await update(netbox, fleet, { sites, changed: ['vm:prod/101'] })).sent.writes, 2);
       assert.deepEqual((await update(netbox, fleet, { sites })).outcome?.failed, []);
@@ -140,7 +140,7 @@ describe('an ambiguous or unavailable VLAN', () => {
     const { plan, outcome } = await update(netbox, tagged({ 101: 20 }), { sites });
     return [
       ...plan.problems.map(({ label, text }) => `${label} ${text}`),
-      ...(outcome?.failed ?? []).map(({ change, why }) => `${change.label}: ${why}`),
+      ...(outcome?.failed ?? []).map(({ change, message: why }) => `${change.label}: ${why}`),
     ];
   };
 
@@ -150,7 +150,7 @@ describe('an ambiguous or unavailable VLAN', () => {
     assert.deepEqual(await problems(), [
       `guest-101 net0 ${netboxFindingMessages.vlanAmbiguous({ vid: 20 })}`,
     ]);
-    await netbox.change(cards, Number((await netbox.named(cards, 'net0')).id), {
+    await netbox.change(interfaces, Number((await netbox.named(interfaces, 'net0')).id), {
       mode: 'access',
       untagged_vlan: other,
     });
@@ -201,7 +201,7 @@ describe('an ambiguous or unavailable VLAN', () => {
           ? { status: 403, body: JSON.stringify({ detail: rejected }) }
           : null;
       assert.deepEqual(await problems(), [sentence]);
-      assert.notEqual((await netbox.named(cards, 'net0')).primary_mac_address, null);
+      assert.notEqual((await netbox.named(interfaces, 'net0')).primary_mac_address, null);
       standIn.interfere = () => null;
       assert.deepEqual([await problems(), await vlansOf(netbox)], [[], [['access', 'VLAN 20']]]);
     });

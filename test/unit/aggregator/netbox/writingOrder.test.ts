@@ -21,7 +21,7 @@ function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
   };
 }
 
-const usual = [
+const defaultChanges = [
   creation('device'),
   creation('vm'),
   creation('vmInterface', 'vm'),
@@ -31,23 +31,23 @@ const usual = [
 ];
 
 /** Starts writing the changes. Each kind runs until the test finishes it. */
-function write(changes = usual) {
-  const underWay = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
-  const whole = inWritingOrder(changes, async (kind) => {
+function write(changes = defaultChanges) {
+  const inFlight = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
+  const completion = inWritingOrder(changes, async (kind) => {
     if (!changes.some((change) => change.kind === kind)) return;
-    const work = new Promise<void>((resolve, reject) => underWay.set(kind, { resolve, reject }));
-    await work.finally(() => underWay.delete(kind));
+    const work = new Promise<void>((resolve, reject) => inFlight.set(kind, { resolve, reject }));
+    await work.finally(() => inFlight.delete(kind));
   });
   /** Finishes a kind, and returns the kinds that are then running. */
   const end = async (kind: NetBoxKind, failure?: Error): Promise<NetBoxKind[]> => {
     await turn();
-    const work = underWay.get(kind) ?? assert.fail(`${kind} is not being written`);
+    const work = inFlight.get(kind) ?? assert.fail(`${kind} is not being written`);
     if (failure === undefined) work.resolve();
     else work.reject(failure);
     await turn();
-    return [...underWay.keys()].sort();
+    return [...inFlight.keys()].sort();
   };
-  return { whole, end };
+  return { whole: completion, end };
 }
 
 describe('the write order for NetBox', () => {
@@ -87,9 +87,9 @@ describe('the write order for NetBox', () => {
   });
 
   it('starts nothing after a failure, and rejects once the running work has finished', async () => {
-    const { whole, end } = write();
+    const { whole: completion, end } = write();
     const errors: unknown[] = [];
-    whole.catch((error: unknown) => errors.push(error));
+    completion.catch((error: unknown) => errors.push(error));
     const failure = new Error('no answer');
     await end('device');
     await end('vm');

@@ -37,7 +37,7 @@ describe('credentials that NetBox sends', () => {
 });
 
 describe('the host of a registered endpoint', () => {
-  const places: [object, string | null][] = [
+  const targets: [object, string | null][] = [
     [{ domain: 'PVE1.example.net', ip_address: '127.0.0.1' }, 'pve1.example.net'],
     [{ domain: '', ip_address: '192.0.2.11/24' }, '192.0.2.11'],
     [{ domain: null, ip_address: '2001:db8::1/64' }, '2001:db8::1'],
@@ -45,9 +45,9 @@ describe('the host of a registered endpoint', () => {
     [{ domain: 'user@pve1' }, null],
     [{}, null],
   ];
-  for (const [place, host] of places)
-    it(`is ${host ?? 'none'} for ${JSON.stringify(place)}`, () => {
-      assert.equal(hostOf({ port: 8006, ...place }), host);
+  for (const [target, host] of targets)
+    it(`is ${host ?? 'none'} for ${JSON.stringify(target)}`, () => {
+      assert.equal(hostOf({ port: 8006, ...target }), host);
     });
 
   it('has brackets around an IPv6 address', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
 import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobHold.ts';
-import type { StageChoice } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
+import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { type StageName, stagePaths } from '../../../../src/contract/plugin/stageRoutes.ts';
@@ -34,7 +34,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     fleets = { east: fleetAt('east', 101), west: fleetAt('west', 102) };
     runner = new StageRunner({
       clock,
-      openClient: (place) => openNetBox(place, () => new Uint8Array()),
+      openClient: (target) => openNetBox(target, () => new Uint8Array()),
       openFleet: ([cluster = '']) => {
         const source = fleets[cluster] ?? assert.fail();
         return { paths: [], refresh: async () => source.records, readParts: async () => source };
@@ -46,11 +46,11 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     await netbox.stop();
   });
 
-  const run = async (cluster: string, own = stages, choice: StageChoice | null = null): Promise<void> => {
+  const run = async (cluster: string, own = stages, choice: StageSelection | null = null): Promise<void> => {
     const { url, token } = netbox;
-    const place = { ...netboxConfigSchema.parse({ url, token }), token };
+    const target = { ...netboxConfigSchema.parse({ url, token }), token };
     const registered = new Map(Object.keys(fleets).map((key) => [key, null]));
-    const request = { cluster, registered, netbox: place, branch: null, off: [], choice };
+    const request = { cluster, registered, netbox: target, branch: null, off: [], choice };
     for (const stage of own) {
       const signal = new AbortController().signal;
       const { failed } = await runner.run(
@@ -78,7 +78,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
   };
   const editWest = async (): Promise<void> =>
     netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
-  const isWestMended = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
+  const isWestRestored = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
 
   it('create shared tags and types only once', async () => {
     await runBoth();
@@ -104,19 +104,19 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     assert.equal((await netbox.named('/extras/tags/', 'web')).color, 'aa0000');
   });
 
-  const ends: [string, () => unknown][] = [
-    ['a new job has started', () => runner.noteNewJob()],
+  const results: [string, () => unknown][] = [
+    ['a new job has started', () => runner.startNewJob()],
     ['the wait for the next stage has expired', () => clock.advance(nextStageMs)],
     ['a stage is repeated', () => run('west', ['devices'])],
   ];
-  for (const [when, end] of ends)
+  for (const [when, end] of results)
     it(`detect edits in NetBox when ${when}`, async () => {
       await runBoth();
       await run('west', ['devices']);
       await editWest();
       await end();
       await run('west', stages.slice(1));
-      assert.equal(await isWestMended(), true);
+      assert.equal(await isWestRestored(), true);
     });
 
   it('block other syncs until the last stage has finished or the wait has expired', async () => {
@@ -132,7 +132,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
 
   it('create no duplicates if a single object is synced between two stages', async () => {
     await run('east', stages.slice(0, 3));
-    const whole: StageChoice = {
+    const whole: StageSelection = {
       name: 'one',
       object: null,
       isSelected: ({ subject }) => subject === 'vm:east/101',

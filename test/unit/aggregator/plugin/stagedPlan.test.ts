@@ -7,7 +7,7 @@ import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessage
 import type { Change, FieldChange, NetBoxPlan } from '../../../../src/netbox/plan.ts';
 
 function field(name: string, after: FieldChange['after'], isLate = false): FieldChange {
-  return { field: name, before: null, after, afterText: '', isLate };
+  return { field: name, before: null, after, afterText: '', isDeferred: isLate };
 }
 
 function created(kind: NetBoxKind, key: string, ...fields: FieldChange[]): Change {
@@ -53,8 +53,8 @@ describe('a plan that is written in stages', () => {
   const write = (staged: StagedPlan, stages: readonly StageName[]): string[][] =>
     stages.map((stage) => {
       const part = staged.take((change) => stageOf(change) === stage);
-      const made = part.changes.map(({ key }, index) => [key, 100 + index] as const);
-      staged.note(new Map([...part.ids, ...made]));
+      const created = part.changes.map(({ key }, index) => [key, 100 + index] as const);
+      staged.updateIds(new Map([...part.ids, ...created]));
       return part.changes.map(
         ({ action, key, fields }) => `${action} ${key} ${fields.map((one) => one.field).join()}`,
       );
