@@ -3,11 +3,11 @@
  * because names stored by earlier releases may contain them.
  */
 export function isSameActor(a: string, b: string): boolean {
-  return personOf(a) === personOf(b);
+  return normalizeActorName(a) === normalizeActorName(b);
 }
 
 /** Returns the same string for every spelling of an actor name. */
-export function personOf(name: string): string {
+export function normalizeActorName(name: string): string {
   return name
     .normalize('NFKD')
     .replace(/[\p{Default_Ignorable_Code_Point}\p{C}\p{Z}\p{M}]/gu, '')

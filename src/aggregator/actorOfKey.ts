@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { ActorOfKey } from './changes/intentActor.ts';
 import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './identity/apiKeys.ts';
-import { makerOf, makersOf } from './identity/keyMakers.ts';
+import { issuerOf, issuersOf } from './identity/keyMakers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
 /** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */
@@ -11,13 +11,13 @@ export function createActorOfKey(
   clock: Clock,
 ): ActorOfKey {
   const find = async (id: string): Promise<Omit<KeyIdentity, 'id'> | null> => {
-    const fixed = configured.find((_key, index) => configuredKeyId(index) === id);
-    if (fixed !== undefined) return { ...fixed, madeBy: null, makers: [] };
+    const configuredKey = configured.find((_key, index) => configuredKeyId(index) === id);
+    if (configuredKey !== undefined) return { ...configuredKey, issuedBy: null, issuers: [] };
     const all = await keys.list();
     const stored = all.find((key) => key.id === id && isUsable(key, clock.now()));
     return stored === undefined
       ? null
-      : { ...stored, madeBy: makerOf(stored), makers: makersOf(stored, all) };
+      : { ...stored, issuedBy: issuerOf(stored), issuers: issuersOf(stored, all) };
   };
   const actorOfKey: ActorOfKey = async (keyId, actor) => {
     const key = await find(keyId);
@@ -25,9 +25,9 @@ export function createActorOfKey(
     return {
       actor,
       keyId,
-      keyMadeBy: key.madeBy,
-      keyMakers: key.makers,
-      has: (permission) => key.permissions.some((one) => one === permission),
+      keyMadeBy: key.issuedBy,
+      keyMakers: key.issuers,
+      has: (permission) => key.permissions.some((granted) => granted === permission),
       renewed: () => actorOfKey(keyId, actor),
     };
   };

@@ -270,7 +270,7 @@ async function run(plan: StartPlan, isEmbedded: boolean): Promise<void> {
       allowedHosts: names.hosts,
       publicOrigin: names.publicOrigin,
       // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
-      ownFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
+      stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
     }),
   );
 
@@ -362,7 +362,7 @@ main().catch((error: unknown) => {
   const isExplained = isUsage || error instanceof StartError || error instanceof KeyChangeError;
   const lines =
     error instanceof ConfigError
-      ? error.findings.map((finding) => `config: ${finding}`)
+      ? error.problems.map((finding) => `config: ${finding}`)
       : [isExplained ? error.message : cliMessages.unexpectedError()];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
   if (isUsage) process.stderr.write(`${cliMessages.tryHelp()}\n`);

@@ -7,7 +7,7 @@ import type { FleetError } from '../contract/model/fleetError.ts';
 import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../pve/clusterLists.ts';
-import type { ClusterPaths } from './clusterPaths.ts';
+import type { ClusterApiClient } from './clusterPaths.ts';
 import type { GuestConfigCache } from './collect/guestConfigCache.ts';
 
 /** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */
@@ -55,7 +55,7 @@ export interface ClusterReader {
    * Reads a list. Never rejects. Concurrent callers share one request, and a recent response may be reused.
    * @param bypassCache always send a request to Proxmox.
    */
-  read<List extends ClusterList>(list: List, isAnew?: boolean): Promise<ListResult<List>>;
+  read<List extends ClusterList>(list: List, bypassCache?: boolean): Promise<ListResult<List>>;
   /** Returns timing statistics for a list. */
   timing(list: ClusterList): ListTiming;
 }
@@ -63,14 +63,14 @@ export interface ClusterReader {
 /** Timing statistics for a list, which show callers how long a cluster is worth waiting for. */
 export interface ListTiming {
   /** The typical response time, ignoring outliers. `null` before the first response. */
-  readonly usualMs: number | null;
+  readonly typicalMs: number | null;
   /**
    * The last failure of this list or its cluster, if it was slow. Callers can report it instead of waiting for the
    * retry. `null` after a response or a fast failure.
    */
   readonly slowFailure: FleetError | null;
   /** How long the current request has been in flight, or `null` if there is none. */
-  readonly underWayMs: number | null;
+  readonly inFlightMs: number | null;
 }
 
 /** Maintains the current state of all clusters. */
@@ -100,7 +100,7 @@ export interface FleetCollector extends Disposable {
    */
   ensureLocalResources(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
-  noteTasks(clusterKey: string, result: ListResult): void;
+  recordTasks(clusterKey: string, result: ListResult): void;
   /** Stores alarm acknowledgements in a cluster's record. */
   setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void;
   /**
@@ -109,7 +109,7 @@ export interface FleetCollector extends Disposable {
    */
   guestDetail(clusterKey: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail | null>;
   /** Returns a client for arbitrary GET requests to a cluster, or `null` for an unknown key. */
-  paths(clusterKey: string): ClusterPaths | null;
+  apiClient(clusterKey: string): ClusterApiClient | null;
   /** Returns the guest configuration cache of a cluster, or `null` for an unknown key. */
   guestConfigCache(clusterKey: string): GuestConfigCache | null;
   /** Reads the addresses and certificates of a cluster's nodes. Returns `null` for an unknown key. */

@@ -62,11 +62,11 @@ export interface ResolvedConfig {
 
 /** An invalid configuration, with one line per problem. It names fields but never includes their values. */
 export class ConfigError extends Error {
-  readonly findings: readonly string[];
+  readonly problems: readonly string[];
 
-  constructor(findings: readonly string[]) {
-    super(findings.join('\n'));
-    this.findings = findings;
+  constructor(problems: readonly string[]) {
+    super(problems.join('\n'));
+    this.problems = problems;
   }
 }
 
@@ -87,9 +87,9 @@ const syntaxHints: Readonly<Record<string, () => string>> = {
 export function decodeConfig(bytes: Uint8Array): string {
   const [first, second] = bytes;
   // A configuration starts with an ASCII character, which has a zero byte in UTF-16.
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  const encoding = isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8';
+  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
+  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
+  const encoding = isLittleEndian ? 'utf-16le' : isBigEndian ? 'utf-16be' : 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
 }
 
@@ -98,38 +98,38 @@ export function parseConfigText(text: string): AggregatorConfig {
   const lineCounter = new LineCounter();
   // Pretty errors quote the line, which may contain a secret.
   const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: true });
-  const findings = document.errors.map((error) => {
+  const problems = document.errors.map((error) => {
     const { line, col } = lineCounter.linePos(error.pos[0]);
     const problem = configFileMessages.syntaxError({ line, column: col, code: error.code });
     const hint = syntaxHints[error.code]?.();
     return hint === undefined ? problem : `${problem} ${hint}`;
   });
-  if (findings.length > 0) throw new ConfigError(findings);
+  if (problems.length > 0) throw new ConfigError(problems);
   let value: unknown;
   try {
     value = document.toJS({ maxAliasCount: 100 });
   } catch {
     throw new ConfigError([configFileMessages.unresolvedAliases()]);
   }
-  const foreign = foreignCharacters(value, []);
-  if (foreign.length > 0) throw new ConfigError(foreign);
+  const invalid = findInvalidCharacters(value, []);
+  if (invalid.length > 0) throw new ConfigError(invalid);
   return parseConfig(withoutEmptySections(value));
 }
 
 /** Finds values with undecodable characters. Such characters are harmless in comments, but would corrupt a value. */
-function foreignCharacters(value: unknown, path: readonly PropertyKey[]): string[] {
+function findInvalidCharacters(value: unknown, path: readonly PropertyKey[]): string[] {
   if (typeof value === 'string')
     return value.includes('\ufffd') ? [configFileMessages.notUtf8({ path: formatPath(path) })] : [];
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) =>
-    foreignCharacters(inner, [...path, Array.isArray(value) ? Number(key) : key]),
+  return Object.entries(value).flatMap(([key, child]) =>
+    findInvalidCharacters(child, [...path, Array.isArray(value) ? Number(key) : key]),
   );
 }
 
 /** A section that contains only comments parses as `null`. It is treated as omitted. */
 function withoutEmptySections(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).filter(([, inner]) => inner !== null));
+  return Object.fromEntries(Object.entries(value).filter(([, child]) => child !== null));
 }
 
 /** Validates an already parsed configuration. Unknown keys are rejected. */
@@ -173,11 +173,11 @@ export function resolveConfig(
   config: AggregatorConfig,
   environment: Readonly<Record<string, string | undefined>>,
 ): ResolvedConfig {
-  const findings: string[] = [];
+  const problems: string[] = [];
   const variable = (name: string, path: string): string => {
     const value = environment[name];
     if (value === undefined || value === '') {
-      findings.push(
+      problems.push(
         value === undefined
           ? configFileMessages.variableNotSet({ path, name })
           : configFileMessages.variableEmpty({ path, name }),
@@ -197,7 +197,7 @@ export function resolveConfig(
     const text = variable(name, `${path}.tokenEnv`);
     const token = parsePveToken(text);
     if (token !== null) return { kind: 'token', token: pveTokenText(token) };
-    if (text !== '') findings.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
+    if (text !== '') problems.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
     return { kind: 'missing' };
   };
 
@@ -216,7 +216,7 @@ export function resolveConfig(
     const path = `apiKeys[${index}].keyEnv`;
     const key = entry.key ?? variable(entry.keyEnv ?? '', path);
     if (key !== '' && !apiKeyConfigSchema.safeParse({ key }).success) {
-      findings.push(configFileMessages.variableTooShort({ path, name: entry.keyEnv ?? '' }));
+      problems.push(configFileMessages.variableTooShort({ path, name: entry.keyEnv ?? '' }));
     }
     const label = entry.label ?? null;
     return {
@@ -231,13 +231,13 @@ export function resolveConfig(
   const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, variable);
   const pluginEncryptionKey = pluginKeyOf(config, variable);
   if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
-    findings.push(
+    problems.push(
       configFileMessages.variableTooShort({
         path: 'netboxPlugin.encryptionKeyEnv',
         name: config.netboxPlugin?.encryptionKeyEnv ?? '',
       }),
     );
-  if (findings.length > 0) throw new ConfigError(findings);
+  if (problems.length > 0) throw new ConfigError(problems);
   return {
     clusters,
     apiKeys,

@@ -9,14 +9,14 @@ import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
 import { apiKeyHeader } from '../contract/routes.ts';
-import { AuditUnavailable } from './audit/auditUnavailable.ts';
+import { AuditUnavailableError } from './audit/auditUnavailable.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { FleetCollector } from './collector.ts';
 import type { ConsoleService } from './consoleProxy/consoleService.ts';
 import { FleetAddressIndex } from './details/fleetAddressIndex.ts';
 import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './identity/apiKeys.ts';
-import type { FirstKeyOffer } from './identity/firstKeyOffer.ts';
+import type { BootstrapSecret } from './identity/firstKeyOffer.ts';
 import type { KeyRing } from './identity/keyRing.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
@@ -27,7 +27,7 @@ import { registerAuditRoutes } from './serve/auditRoutes.ts';
 import { registerClusterRoutes } from './serve/clusterRoutes.ts';
 import { registerConsoleRoutes } from './serve/consoleRoutes.ts';
 import { ConsoleSockets } from './serve/consoleSockets.ts';
-import { registerFactsRoutes } from './serve/factsRoutes.ts';
+import { registerDetailRoutes } from './serve/factsRoutes.ts';
 import { registerFleetRoutes } from './serve/fleetRoutes.ts';
 import { registerHaRoutes } from './serve/haRoutes.ts';
 import { registerHistoryRoutes } from './serve/historyRoutes.ts';
@@ -41,7 +41,7 @@ import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import { StreamHub, type StreamLimits } from './serve/stream/streamHub.ts';
 import type { Store } from './store/store.ts';
-import { isStoreAway } from './store/storeAway.ts';
+import { isStoreUnreachable } from './store/storeAway.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 
@@ -80,7 +80,7 @@ export interface AggregatorOptions {
   /** The maximum data age for `GET /fleet`. Default: 5,000. */
   readonly maxAgeMs?: number;
   /** How long `GET /fleet` waits for a cluster. Default: 2,000. */
-  readonly fleetWaitMs?: number;
+  readonly fleetTimeoutMs?: number;
   /** How much longer proxbox-api routes wait for the other clusters once one has responded. Default: 1,000. */
   readonly stragglerGraceMs?: number;
   /** The maximum time that proxbox-api routes wait for any cluster. Default: 9,000. */
@@ -95,7 +95,7 @@ export interface WriteSide {
   readonly intent: IntentService;
   readonly consoles: ConsoleService;
   /** Exists while there is no API key. `null` if the first key can only be created on the command line. */
-  readonly firstKey: FirstKeyOffer | null;
+  readonly firstKey: BootstrapSecret | null;
 }
 
 export interface Aggregator {
@@ -109,7 +109,7 @@ export interface Aggregator {
 const maxRunStreams = 100;
 
 /** How long running requests may take to finish during shutdown. */
-const politeEndMs = 500;
+const shutdownGraceMs = 500;
 
 /**
  * Creates the aggregator's HTTP server. It reads no environment variables, arguments or files and opens no socket, so
@@ -140,11 +140,11 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     return503OnClosing: true,
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: 255 },
     frameworkErrors: (error, request, reply) => {
-      answerError(error, request, reply, logger);
+      sendError(error, request, reply, logger);
     },
   });
   app.decorateRequest('identity', null);
-  keepBodiesAsBytes(app);
+  useRawBodies(app);
 
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store');
@@ -171,8 +171,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     });
   });
   app.setErrorHandler((error: FastifyError, request, reply) => {
-    if (isUnusableStore(error)) storeHealth?.noteFailure(error);
-    return answerError(error, request, reply, logger);
+    if (isStoreUnusable(error)) storeHealth?.recordFailure(error);
+    return sendError(error, request, reply, logger);
   });
 
   const registrar = new RouteRegistrar({
@@ -191,15 +191,15 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     collector,
     hub,
     maxAgeMs: options.maxAgeMs ?? 5_000,
-    waitMs: options.fleetWaitMs ?? 2_000,
+    waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   const addressIndex = new FleetAddressIndex(collector);
-  registerFactsRoutes(registrar, {
+  registerDetailRoutes(registrar, {
     collector,
     addressIndex,
     clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,
-    waitMs: options.fleetWaitMs ?? 2_000,
+    waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   registerHistoryRoutes(registrar, { recorder: options.history, clusters: collector.readers, clock });
   registerIdentityRoutes(registrar, {
@@ -241,11 +241,11 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       allowed.length === 0
         ? notFound()
         : ReplyError.detail(405, 'Method Not Allowed', { allow: allowed.join(', ') });
-    return answerError(error, request, reply, logger);
+    return sendError(error, request, reply, logger);
   });
 
-  let ended: Promise<void> | null = null;
-  const end = async (): Promise<void> => {
+  let closing: Promise<void> | null = null;
+  const close = async (): Promise<void> => {
     revocations.dispose();
     hub.dispose();
     addressIndex.dispose();
@@ -253,44 +253,44 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     runStreams?.dispose();
     // The server waits for all open connections, but Node does not track upgraded WebSocket connections.
     await writeSide?.consoles.dispose();
-    const force = clock.setTimeout(() => app.server.closeAllConnections(), politeEndMs);
+    const forceTimer = clock.setTimeout(() => app.server.closeAllConnections(), shutdownGraceMs);
     try {
       await app.close();
     } finally {
-      force.dispose();
+      forceTimer.dispose();
     }
   };
   return {
     app,
     dispose() {
-      ended ??= end();
-      return ended;
+      closing ??= close();
+      return closing;
     },
   };
 }
 
 /** Makes Fastify pass bodies on as bytes. The registrar parses them with the route's schema. */
-function keepBodiesAsBytes(app: FastifyInstance): void {
+function useRawBodies(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
 }
 
-function answerError(
+function sendError(
   error: Error | FastifyError | ReplyError,
   request: FastifyRequest,
   reply: FastifyReply,
   logger: Logger,
 ): FastifyReply {
-  const answer = error instanceof ReplyError ? error : toReplyError(error, request, logger);
+  const replyError = error instanceof ReplyError ? error : toReplyError(error, request, logger);
   return reply
-    .code(answer.status)
-    .headers({ 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', ...answer.headers })
+    .code(replyError.status)
+    .headers({ 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', ...replyError.headers })
     .type('application/json; charset=utf-8')
-    .send(JSON.stringify(answer.body));
+    .send(JSON.stringify(replyError.body));
 }
 
-function isUnusableStore(error: Error): boolean {
-  return isStoreFailure(error) || error instanceof AuditUnavailable;
+function isStoreUnusable(error: Error): boolean {
+  return isStoreFailure(error) || error instanceof AuditUnavailableError;
 }
 
 /** Keeps the status of Fastify's own 4xx errors. Any unexpected error becomes a 500 that reveals no internal details. */
@@ -300,9 +300,9 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
     const texts: Readonly<Record<number, string>> = { 413: 'Request body too large', 414: 'URI too long' };
     return ReplyError.detail(status, texts[status] ?? 'Bad Request');
   }
-  if (isUnusableStore(error)) {
+  if (isStoreUnusable(error)) {
     logger.error('the store is not working', { error });
-    return storeFailure(request.method === 'GET', isStoreAway(error));
+    return storeFailure(request.method === 'GET', isStoreUnreachable(error));
   }
   logger.error('a request failed unexpectedly', {
     method: request.method,

@@ -40,8 +40,8 @@ export function createReaders(
         port,
         url: origin,
         tls,
-        locksOut: endpoint.credential.kind === 'password',
-        reader: new LateEndpoint(`${url.hostname}:${port}`, () => {
+        canLockAccount: endpoint.credential.kind === 'password',
+        reader: new LazyEndpoint(`${url.hostname}:${port}`, () => {
           const { credential } = endpoint;
           const { callDeadlineMs: deadlineMs } = config;
           if (credential.kind === 'missing')
@@ -71,7 +71,7 @@ function userOf({ credential }: ResolvedEndpoint): string[] {
  * Creates its client on the first request. A missing CA file or credential then fails only this endpoint, and is
  * retried on the next request.
  */
-class LateEndpoint implements PveEndpoint {
+class LazyEndpoint implements PveEndpoint {
   readonly endpoint: string;
   readonly #open: () => PveEndpoint;
   #client: PveEndpoint | null = null;
@@ -159,7 +159,7 @@ function clusterAuthorityOf(pem: string, address: string): string {
  * Returns the port, which defaults to Proxmox's 8006. It is read from the original text because `URL` drops 443 and
  * 80.
  */
-function portOf(written: string, url: URL): number {
-  const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(written)?.[1];
+function portOf(configuredUrl: string, url: URL): number {
+  const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(configuredUrl)?.[1];
   return explicit !== undefined ? Number(explicit) : url.port === '' ? 8006 : Number(url.port);
 }

@@ -26,8 +26,8 @@ import {
   recordHistory,
 } from './history/historyRecorder.ts';
 import { memoryHistory } from './history/memoryHistory.ts';
-import { createConfiguredKeys, joinKeys } from './identity/apiKeys.ts';
-import { FirstKeyOffer } from './identity/firstKeyOffer.ts';
+import { createConfiguredKeys, combineVerifiers } from './identity/apiKeys.ts';
+import { BootstrapSecret } from './identity/firstKeyOffer.ts';
 import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
@@ -42,7 +42,7 @@ import { warmUpPrediction } from './serve/practiseForesight.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
-import { isStoreAway, withoutStoreOutages } from './store/storeAway.ts';
+import { isStoreUnreachable, demoteStoreOutageLogs } from './store/storeAway.ts';
 
 export interface OpenAggregatorOptions
   extends Pick<
@@ -62,9 +62,9 @@ export interface OpenAggregatorOptions
    * The folder for files that the administrator must be able to find, such as the bootstrap secret. With SQLite, the
    * store's folder is used instead. Default: the temporary folder, which may be private to the service.
    */
-  readonly ownFolder?: string | undefined;
+  readonly stateFolder?: string | undefined;
   /** The interval for polling a Proxmox task. Default: 1,000. */
-  readonly taskPauseMs?: number;
+  readonly taskPollIntervalMs?: number;
   /** How long the status of a task may be unavailable. Default: two minutes. */
   readonly taskTimeoutMs?: number;
 }
@@ -89,17 +89,17 @@ const maxRowsInMemory = 10_000;
  *
  * @throws StoreError if the store cannot be opened.
  */
-export async function openAggregator(given: OpenAggregatorOptions): Promise<OpenedAggregator> {
-  const { config, random } = given;
-  const logger = withoutStoreOutages(given.logger);
-  const options = { ...given, logger };
-  const { secrets = secretsOf(config) } = given;
+export async function openAggregator(input: OpenAggregatorOptions): Promise<OpenedAggregator> {
+  const { config, random } = input;
+  const logger = demoteStoreOutageLogs(input.logger);
+  const options = { ...input, logger };
+  const { secrets = secretsOf(config) } = input;
   const store =
     config.store === null
       ? null
       : await openStore(config.store, {
-          clock: given.clock,
-          logger: given.logger,
+          clock: input.clock,
+          logger: input.logger,
           secrets,
           forbidsSelfApproval: config.approvals.strict,
         });
@@ -130,12 +130,12 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
         key: reader.key,
         readTasks: async () => {
           const result = await reader.read('tasks');
-          collector.noteTasks(reader.key, result);
+          collector.recordTasks(reader.key, result);
           return result;
         },
       }));
     },
-    ...historyPlace(config.history, writeSide, clock),
+    ...historyStorage(config.history, writeSide, clock),
     clock,
     readClusterTime: () => firstTime(clusters.intent),
     logger,
@@ -175,22 +175,22 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     netbox === null && plugin !== null && config.pluginEncryptionKey !== null
       ? new RegisteredSyncService({ registered: () => plugin.netbox.registered(), open: openSyncService })
       : null;
-  const keepsNetBox = configuredSync !== null || registeredSync !== null;
-  const following =
+  const syncsNetBox = configuredSync !== null || registeredSync !== null;
+  const runSubscription =
     configuredSync === null || writeSide === null ? null : syncAfterRuns(writeSide.intent, configuredSync, logger);
   const aggregator = createAggregator({
     ...options,
     clock,
     collector,
-    netbox: keepsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
+    netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,
-    keys: writeSide === null ? configured : joinKeys(configured, writeSide.ring),
+    keys: writeSide === null ? configured : combineVerifiers(configured, writeSide.ring),
     writeSide,
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
-  const practice = warmUpPrediction(collector, clock);
+  const warmUp = warmUpPrediction(collector, clock);
   writeSide?.intent.cleanup.start();
   configuredSync?.start();
   return {
@@ -200,9 +200,9 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     writeSide,
     runsEnded: async () => writeSide?.intent.runs.allSettled(),
     async dispose() {
-      practice.dispose();
+      warmUp.dispose();
       plugin?.dispose();
-      following?.dispose();
+      runSubscription?.dispose();
       configuredSync?.dispose();
       registeredSync?.dispose();
       await aggregator.dispose();
@@ -227,7 +227,7 @@ async function firstTime(clusters: readonly IntentCluster[]): Promise<number | n
 }
 
 /** Chooses where timeline events are stored, and how many. */
-function historyPlace(
+function historyStorage(
   config: HistoryConfig,
   writeSide: WriteSide | null,
   clock: Clock,
@@ -239,7 +239,7 @@ function historyPlace(
 
 async function openWriteSide(
   store: Store,
-  { config, logger, taskPauseMs, taskTimeoutMs, allowedHosts, ownFolder }: OpenAggregatorOptions,
+  { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: OpenAggregatorOptions,
   clusters: ClusterSet,
   hasConfiguredKeys: boolean,
 ): Promise<WriteSide> {
@@ -261,11 +261,11 @@ async function openWriteSide(
     },
     clock,
     actorOfKey: createActorOfKey(config.apiKeys, store.keys, clock),
-    renewClock: () => clock.renew(),
+    renewClock: () => clock.sync(),
     logger,
     owner: store.processId,
-    isStoreAway,
-    ...(taskPauseMs === undefined ? {} : { taskPauseMs }),
+    isStoreAway: isStoreUnreachable,
+    ...(taskPollIntervalMs === undefined ? {} : { taskPauseMs: taskPollIntervalMs }),
     ...(taskTimeoutMs === undefined ? {} : { taskTimeoutMs }),
   });
   const consoles = new ConsoleService({
@@ -278,15 +278,15 @@ async function openWriteSide(
   // Over the network, the first caller would gain control of the server. There, only the command line can create the
   // first key.
   const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
-  const folder = config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : ownFolder;
+  const folder = config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
   const firstKey = isOffered ? offerFirstKey(logger, folder) : null;
   ring.onDidAdd(() => firstKey?.dispose());
   return { store, ring, intent, consoles, firstKey };
 }
 
-function offerFirstKey(logger: Logger, folder: string | undefined): FirstKeyOffer | null {
+function offerFirstKey(logger: Logger, folder: string | undefined): BootstrapSecret | null {
   try {
-    const offer = new FirstKeyOffer(folder);
+    const offer = new BootstrapSecret(folder);
     logger.warn(
       'no API key exists yet; create one with "keys bootstrap", or register one with the secret in this file',
       {
@@ -303,15 +303,15 @@ function offerFirstKey(logger: Logger, folder: string | undefined): FirstKeyOffe
 /** Maps the stored settings to the form that the change services use. */
 function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsConfig): ReadIntentSettings {
   return async () => {
-    const now = await settings.read();
+    const current = await settings.read();
     return {
-      writesEnabled: now.netbox_to_proxmox_enabled,
-      selfApprovalAllowed: now.intent_apply_authorization_self_approve_allowed,
+      writesEnabled: current.netbox_to_proxmox_enabled,
+      selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
       hasStrictApprovals: approvals.strict,
       trustedNetBoxActors: approvals.trustedNetBoxActors,
-      warnPlaintextPassword: now.intent_warn_plaintext_password,
-      deletionTtlDays: now.intent_deletion_request_ttl_days,
-      allowsWrites: ({ key }) => now.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
+      warnPlaintextPassword: current.intent_warn_plaintext_password,
+      deletionTtlDays: current.intent_deletion_request_ttl_days,
+      allowsWrites: ({ key }) => current.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
     };
   };
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ListResult } from '../../src/aggregator/collector.ts';
 import { emptyMetadata } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
-import { applyRound, emptyParts, type RoundAnswers } from '../../src/aggregator/model/clusterParts.ts';
+import { applyRound, emptyParts, type RoundResults } from '../../src/aggregator/model/clusterParts.ts';
 import { noLocalResources } from '../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
@@ -60,7 +60,7 @@ function replay(file: URL): void {
     for (const [path, section] of Object.entries(sections))
       if (path in frame.changed) answers[section] = toReading(section, frame.changed[path]);
     answers.haStatus = toReading('haStatus', frame.rows);
-    parts = applyRound(parts, answers as RoundAnswers, frame.time * 1000);
+    parts = applyRound(parts, answers as RoundResults, frame.time * 1000);
     records = buildRecords(
       parts,
       {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { brokenPromises } from './brokenPromises.ts';
+import { breakingChanges } from './brokenPromises.ts';
 import { schemaPromises } from './schemaPromises.ts';
 
 const guest = {
@@ -13,40 +13,40 @@ const request = (schema: object): string[] => schemaPromises('POST /x', schema, 
 describe('the compatibility check', () => {
   it('allows additions', () => {
     const more = { ...guest, properties: { ...guest.properties, extra: { type: 'string' } } };
-    assert.deepEqual(brokenPromises(answer(guest), answer(more)), []);
-    assert.deepEqual(brokenPromises(request(guest), request(more)), []);
-    assert.deepEqual(brokenPromises(['Command a'], ['Command a', 'Command b']), []);
+    assert.deepEqual(breakingChanges(answer(guest), answer(more)), []);
+    assert.deepEqual(breakingChanges(request(guest), request(more)), []);
+    assert.deepEqual(breakingChanges(['Command a'], ['Command a', 'Command b']), []);
   });
 
   it('reports a removed command and a removed response field', () => {
-    assert.deepEqual(brokenPromises(['Command a'], ['Command b']), ['No longer true: Command a']);
+    assert.deepEqual(breakingChanges(['Command a'], ['Command b']), ['No longer true: Command a']);
     const less = { ...guest, properties: { id: { type: 'number' } } };
-    assert.deepEqual(brokenPromises(answer(guest), answer(less)), ['GET /x no longer gives note']);
+    assert.deepEqual(breakingChanges(answer(guest), answer(less)), ['GET /x no longer gives note']);
   });
 
   it('reports a removed response only if its schema was known', () => {
-    assert.deepEqual(brokenPromises(answer({}), []), []);
-    assert.deepEqual(brokenPromises(answer({ type: 'array' }), []), ['GET /x no longer gives value']);
+    assert.deepEqual(breakingChanges(answer({}), []), []);
+    assert.deepEqual(breakingChanges(answer({ type: 'array' }), []), ['GET /x no longer gives value']);
   });
 
   it("reports a change in a route's permissions, except for new permissions", () => {
     const then = ['GET /keys lets in admin', 'GET /x lets in admin, view'];
     assert.deepEqual(
-      brokenPromises(then, ['GET /keys lets in admin, robot', 'GET /x lets in admin, view']),
+      breakingChanges(then, ['GET /keys lets in admin, robot', 'GET /x lets in admin, view']),
       [],
     );
-    assert.deepEqual(brokenPromises(then, ['GET /keys lets in admin, view', 'GET /x lets in view, robot']), [
+    assert.deepEqual(breakingChanges(then, ['GET /keys lets in admin, view', 'GET /x lets in view, robot']), [
       'No longer true: GET /keys lets in admin',
       'No longer true: GET /x lets in admin, view',
     ]);
   });
 
   it('reports a field that became optional or changed its type', () => {
-    assert.deepEqual(brokenPromises(answer(guest), answer({ ...guest, required: [] })), [
+    assert.deepEqual(breakingChanges(answer(guest), answer({ ...guest, required: [] })), [
       'GET /x no longer always gives id',
     ]);
     const other = { ...guest, properties: { ...guest.properties, id: { type: ['number', 'null'] } } };
-    assert.deepEqual(brokenPromises(answer(guest), answer(other)), [
+    assert.deepEqual(breakingChanges(answer(guest), answer(other)), [
       'GET /x gives id as null, and only gave number',
     ]);
   });
@@ -57,7 +57,7 @@ describe('the compatibility check', () => {
       properties: { ...guest.properties, why: { type: 'string' } },
       required: ['id', 'note', 'why'],
     };
-    assert.deepEqual(brokenPromises(request(guest), request(demanding)), [
+    assert.deepEqual(breakingChanges(request(guest), request(demanding)), [
       'POST /x now demands note, which could be left out',
       'POST /x now demands why, which did not exist',
     ]);
@@ -65,12 +65,12 @@ describe('the compatibility check', () => {
       ...guest,
       properties: { ...guest.properties, hosts: { type: 'array', items: { type: 'string' } } },
     };
-    assert.deepEqual(brokenPromises(request(guest), request(listed)), []);
+    assert.deepEqual(breakingChanges(request(guest), request(listed)), []);
     const stricter = {
       ...guest,
       properties: { id: { type: 'number', maximum: 5 }, note: { type: 'string' } },
     };
-    assert.deepEqual(brokenPromises(request(guest), request(stricter)), [
+    assert.deepEqual(breakingChanges(request(guest), request(stricter)), [
       'POST /x takes id with another maximum: Infinity became 5',
       'POST /x no longer takes null as note',
     ]);

@@ -17,9 +17,9 @@ function readField(line: string): Field | null {
   return { where, verb: verb as Obligation, path, types: types.split(' ') };
 }
 
-const isAnswer = ({ verb }: Field): boolean => verb === 'gives' || verb === 'may give';
+const isResponse = ({ verb }: Field): boolean => verb === 'gives' || verb === 'may give';
 const keyOf = (field: Field): string =>
-  `${field.where}\n${isAnswer(field) ? 'answer' : 'request'}\n${field.path}`;
+  `${field.where}\n${isResponse(field) ? 'answer' : 'request'}\n${field.path}`;
 
 /** Returns a limit such as `maximum=5`. If several types are accepted, it returns the widest. */
 function limitOf(types: readonly string[], name: string): number {
@@ -31,11 +31,11 @@ function limitOf(types: readonly string[], name: string): number {
 }
 
 /** Returns the limits that have become narrower. */
-function narrowedLimits(was: readonly string[], is: readonly string[]): string[] {
+function narrowedLimits(before: readonly string[], after: readonly string[]): string[] {
   return ['minimum', 'minLength', 'minItems', 'maximum', 'maxLength', 'maxItems'].filter((name) =>
     name.startsWith('min')
-      ? limitOf(is, name) > Math.max(limitOf(was, name), name === 'minimum' ? -Infinity : 0)
-      : limitOf(is, name) < limitOf(was, name),
+      ? limitOf(after, name) > Math.max(limitOf(before, name), name === 'minimum' ? -Infinity : 0)
+      : limitOf(after, name) < limitOf(before, name),
   );
 }
 
@@ -49,7 +49,7 @@ const fits = (offered: string, accepted: readonly string[]): boolean =>
   (offered.startsWith('"') && accepted.includes('string'));
 
 /** Removes the permissions that the release did not know from a route's list. */
-function amongKnown(line: string, known: ReadonlySet<string>): string {
+function restrictToKnown(line: string, known: ReadonlySet<string>): string {
   const match = /^(.+ lets in )(.+)$/.exec(line);
   if (match === null) return line;
   const [, what = '', who = ''] = match;
@@ -60,54 +60,54 @@ function amongKnown(line: string, known: ReadonlySet<string>): string {
 }
 
 /** Returns one sentence for each promise of a release that no longer holds. Additions are allowed. */
-export function brokenPromises(then: readonly string[], now: readonly string[]): string[] {
-  const knownThen = new Set(then.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []));
-  const facts = new Set(now.map((line) => amongKnown(line, knownThen)));
+export function breakingChanges(released: readonly string[], current: readonly string[]): string[] {
+  const releasedPermissions = new Set(released.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []));
+  const facts = new Set(current.map((line) => restrictToKnown(line, releasedPermissions)));
   const fields = new Map<string, Field>();
-  for (const line of now) {
+  for (const line of current) {
     const field = readField(line);
     if (field !== null) fields.set(keyOf(field), field);
   }
   const broken: string[] = [];
-  const thenKeys = new Set<string>();
-  for (const line of then) {
-    const was = readField(line);
-    if (was === null) {
+  const releasedKeys = new Set<string>();
+  for (const line of released) {
+    const before = readField(line);
+    if (before === null) {
       if (!facts.has(line)) broken.push(`No longer true: ${line}`);
       continue;
     }
     // Streams and empty responses were recorded like this, which promises no JSON.
     if (line.endsWith(' gives value: anything')) continue;
-    thenKeys.add(keyOf(was));
-    const is = fields.get(keyOf(was));
-    const does = isAnswer(was) ? 'gives' : 'takes';
-    if (is === undefined) {
-      broken.push(`${was.where} no longer ${does} ${was.path}`);
-    } else if (isAnswer(was)) {
-      if (was.verb === 'gives' && is.verb !== 'gives')
-        broken.push(`${was.where} no longer always gives ${was.path}`);
-      const strange = is.types.filter((type) => !fits(type, was.types));
-      if (strange.length > 0)
+    releasedKeys.add(keyOf(before));
+    const after = fields.get(keyOf(before));
+    const does = isResponse(before) ? 'gives' : 'takes';
+    if (after === undefined) {
+      broken.push(`${before.where} no longer ${does} ${before.path}`);
+    } else if (isResponse(before)) {
+      if (before.verb === 'gives' && after.verb !== 'gives')
+        broken.push(`${before.where} no longer always gives ${before.path}`);
+      const unexpected = after.types.filter((type) => !fits(type, before.types));
+      if (unexpected.length > 0)
         broken.push(
-          `${was.where} gives ${was.path} as ${strange.join(' or ')}, and only gave ${was.types.join(' or ')}`,
+          `${before.where} gives ${before.path} as ${unexpected.join(' or ')}, and only gave ${before.types.join(' or ')}`,
         );
     } else {
-      if (was.verb === 'takes' && is.verb === 'needs')
-        broken.push(`${was.where} now demands ${was.path}, which could be left out`);
-      const rejected = was.types.filter((type) => !isLimit(type) && !fits(type, is.types));
+      if (before.verb === 'takes' && after.verb === 'needs')
+        broken.push(`${before.where} now demands ${before.path}, which could be left out`);
+      const rejected = before.types.filter((type) => !isLimit(type) && !fits(type, after.types));
       if (rejected.length > 0)
-        broken.push(`${was.where} no longer takes ${rejected.join(' or ')} as ${was.path}`);
-      for (const limit of narrowedLimits(was.types, is.types))
+        broken.push(`${before.where} no longer takes ${rejected.join(' or ')} as ${before.path}`);
+      for (const limit of narrowedLimits(before.types, after.types))
         broken.push(
-          `${was.where} takes ${was.path} with another ${limit}: ${limitOf(was.types, limit)} became ${limitOf(is.types, limit)}`,
+          `${before.where} takes ${before.path} with another ${limit}: ${limitOf(before.types, limit)} became ${limitOf(after.types, limit)}`,
         );
     }
   }
   for (const field of fields.values()) {
     const isItem = field.path.endsWith('[]');
     const parent = isItem ? field.path.slice(0, -2) : field.path.replace(/(^|\.)[^.]+$/, '');
-    const isNewDemand = field.verb === 'needs' && !thenKeys.has(keyOf(field));
-    if (isNewDemand && thenKeys.has(keyOf({ ...field, path: parent === '' ? 'value' : parent })))
+    const isNewDemand = field.verb === 'needs' && !releasedKeys.has(keyOf(field));
+    if (isNewDemand && releasedKeys.has(keyOf({ ...field, path: parent === '' ? 'value' : parent })))
       broken.push(`${field.where} now demands ${field.path}, which did not exist`);
   }
   return broken;

@@ -2,14 +2,14 @@
 // registrations.
 import { waitUntil } from '../support/processes.ts';
 import { registrations } from './registeredServers.ts';
-import { type Answer, type RunningStore, successfulCalls } from './runningStore.ts';
+import { type HttpResult, type RunningStore, successfulCalls } from './runningStore.ts';
 
 const permissions =
   'view,operate_guests,operate_nodes,manage_ha,intent_update_vm,intent_update_lxc,authorize_deletion_request';
 const deadlineMs = 120_000;
 
 /** A rollback to a snapshot that every simulated `lab` has, so that its approved request can be executed there. */
-export const lastingRollback = {
+export const portableRollback = {
   vmid: 103,
   node: 'pve1',
   kind: 'qemu',
@@ -30,7 +30,7 @@ const step = (verb: string, vmid: number, options: object = {}) => ({ verb, vmid
 /** Returns helpers that run operations with the key `operator`. */
 function operator(running: RunningStore, keys: Record<string, string>) {
   const call = successfulCalls(running, keys);
-  const runWhen = (run: string, isMet: (body: Answer['body']) => unknown) =>
+  const runWhen = (run: string, isMet: (body: HttpResult['body']) => unknown) =>
     waitUntil(
       `the run ${run}`,
       async () => {
@@ -99,16 +99,16 @@ export async function fillOperations(
     await waitUntil('the rollback to end', hasEnded, deadlineMs);
     return id;
   };
-  const toKept = { ...lastingRollback, vmid: 150, snapshot: 'kept' };
+  const toKept = { ...portableRollback, vmid: 150, snapshot: 'kept' };
   const rollbacks = {
     done: await rollback(
-      { ...lastingRollback, vmid: 110, node: 'pve2', snapshot: 'base' },
+      { ...portableRollback, vmid: 110, node: 'pve2', snapshot: 'base' },
       'approve',
       'execute',
     ),
     rejected: await rollback(toKept, 'reject'),
     pending: await rollback(toKept),
-    approved: await rollback(lastingRollback, 'approve'),
+    approved: await rollback(portableRollback, 'approve'),
   };
 
   const drain = await call('operator', 'GET', '/operate/clusters/lab/nodes/pve3/drain');
@@ -145,7 +145,7 @@ export async function fillOperations(
 export async function startUnfinishedDrain(
   running: RunningStore,
   keys: Record<string, string>,
-): Promise<Answer['body']> {
+): Promise<HttpResult['body']> {
   const { runWhen, start, slowDown } = operator(running, keys);
   await slowDown({ type: 'qmigrate', vmid: 110 });
   await start(

@@ -5,16 +5,16 @@ import { type RunningStore, successfulCalls } from './runningStore.ts';
 const writes =
   'view,intent_create_vm,intent_update_vm,intent_delete_vm,intent_create_lxc,intent_update_lxc,intent_delete_lxc,authorize_deletion_request';
 /** This guest exists in every simulated `lab`, so its approved request can be executed there. */
-const lastingGuest = 901;
+const portableGuest = 901;
 
-export interface Filled {
+export interface FilledStore {
   /** API keys by role. */
   readonly keys: Record<string, string>;
   /** Deletion request IDs by state. */
   readonly requests: Record<'pending' | 'approved' | 'executable' | 'rejected' | 'destroyed', number>;
 }
 
-export async function fillStore(running: RunningStore): Promise<Filled> {
+export async function fillStore(running: RunningStore): Promise<FilledStore> {
   const keys: Record<string, string> = {};
   const call = successfulCalls(running, keys);
   keys.admin = await running.keys('bootstrap', '--actor', 'lena', '--label', 'first key');
@@ -68,7 +68,7 @@ export async function fillStore(running: RunningStore): Promise<Filled> {
     approved: await requestDeletion(182, 'was approved'),
     rejected: await requestDeletion(183, 'is still needed'),
     destroyed: await requestDeletion(184, 'weg damit — 木'),
-    executable: await requestDeletion(lastingGuest, 'approved before the upgrade, executed after it'),
+    executable: await requestDeletion(portableGuest, 'approved before the upgrade, executed after it'),
   };
   const decide = (id: number, decision: string, body: unknown) =>
     call('decider', 'POST', `/intent/deletion-requests/${id}/${decision}`, body);
@@ -76,7 +76,7 @@ export async function fillStore(running: RunningStore): Promise<Filled> {
   await decide(requests.rejected, 'reject', { reason: 'still in use' });
   await decide(requests.destroyed, 'approve', target(184));
   await decide(requests.destroyed, 'execute', target(184));
-  await decide(requests.executable, 'approve', target(lastingGuest));
+  await decide(requests.executable, 'approve', target(portableGuest));
   await waitUntil(
     'the guest to be destroyed',
     async () =>

@@ -12,9 +12,9 @@ const { devDependencies: _, ...manifest } = createRequire(import.meta.url)('../.
 const { version } = manifest;
 
 function run(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): string {
-  const ran = spawnSync(command, args, { cwd, env: { ...cleanNpmEnv(), ...env }, encoding: 'utf8' });
-  assert.equal(ran.status, 0, ran.stderr);
-  return ran.stdout;
+  const result = spawnSync(command, args, { cwd, env: { ...cleanNpmEnv(), ...env }, encoding: 'utf8' });
+  assert.equal(result.status, 0, result.stderr);
+  return result.stdout;
 }
 
 const commandIn = (folder: string, name: string): string => path.join(folder, 'node_modules', '.bin', name);
@@ -38,12 +38,12 @@ async function quorumReadIn(folder: string, store: object): Promise<boolean | un
   const config = path.join(folder, 'aggregator.json');
   const endpoints = clusters.map(({ url, token, fingerprint }) => ({ url, token, fingerprint }));
   writeFileSync(config, JSON.stringify({ clusters: [{ name: 'lab', endpoints }], store }));
-  const made = spawnSync(
+  const created = spawnSync(
     process.execPath,
     [commandIn(folder, 'proxbox-aggregator'), 'keys', 'bootstrap', '--config', config, '--actor', 'nils'],
     { encoding: 'utf8' },
   );
-  assert.match(made.stdout, /^pbx_\S+\n$/, made.stderr);
+  assert.match(created.stdout, /^pbx_\S+\n$/, created.stderr);
   const aggregator = await startProgram(commandIn(folder, 'proxbox-aggregator'), [
     '--config',
     config,
@@ -53,7 +53,7 @@ async function quorumReadIn(folder: string, store: object): Promise<boolean | un
   try {
     const { url } = aggregator.ready as { url: string };
     const response = await fetch(`${url}/proxmox/cluster/ha/status`, {
-      headers: { 'x-proxbox-api-key': made.stdout.trim() },
+      headers: { 'x-proxbox-api-key': created.stdout.trim() },
     });
     const rows = (await response.json()) as { type: string; quorate: boolean }[];
     return rows.find(({ type }) => type === 'quorum')?.quorate;
@@ -110,12 +110,12 @@ describe('the npm package, installed in an empty folder', () => {
     const old = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '14.21.3' } });`;
     for (const name of ['aggregator', 'simulator']) {
       const file = path.join(folder, 'node_modules', 'proxbox-operator-console', 'bin', `${name}.cjs`);
-      const ran = spawnSync(process.execPath, ['-e', `${old} require(${JSON.stringify(file)})`], {
+      const result = spawnSync(process.execPath, ['-e', `${old} require(${JSON.stringify(file)})`], {
         encoding: 'utf8',
       });
-      assert.equal(ran.status, 1);
+      assert.equal(result.status, 1);
       assert.match(
-        ran.stderr,
+        result.stderr,
         /^This program requires Node \d+\.\d+\.\d+ or later, but .+ is Node 14\.21\.3\. .+\n$/,
       );
     }
@@ -143,22 +143,22 @@ describe('the npm package, installed from a Git repository', () => {
       [...author, 'commit', '-qm', 'as it is'],
     ])
       run('git', args, repository);
-    const place = path.join(folder, 'place');
-    mkdirSync(place);
-    writeFileSync(path.join(place, 'package.json'), '{}');
-    run('npm', ['install', '--offline', '--silent', `git+file://${repository}`], place, {
+    const installDir = path.join(folder, 'place');
+    mkdirSync(installDir);
+    writeFileSync(path.join(installDir, 'package.json'), '{}');
+    run('npm', ['install', '--offline', '--silent', `git+file://${repository}`], installDir, {
       npm_config_cache: npmCache,
       // Required by npm 12.
       npm_config_allow_git: 'root',
     });
   });
   after(() => {
-    for (const made of [folder, npmCache]) rmSync(made, { recursive: true, force: true });
+    for (const created of [folder, npmCache]) rmSync(created, { recursive: true, force: true });
   });
 
   it('is built during installation and reads a simulated cluster', async () => {
-    const place = path.join(folder, 'place');
-    assert.deepEqual(sourceIn(place), []);
-    assert.equal(await quorumReadIn(place, { sqlite: path.join(place, 'store.db') }), true);
+    const installDir = path.join(folder, 'place');
+    assert.deepEqual(sourceIn(installDir), []);
+    assert.equal(await quorumReadIn(installDir, { sqlite: path.join(installDir, 'store.db') }), true);
   });
 });

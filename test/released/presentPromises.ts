@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import type { Filled } from './fillStore.ts';
+import type { FilledStore } from './fillStore.ts';
 import { type RunningStore, runNode } from './runningStore.ts';
 import { type JsonSchema, schemaPromises } from './schemaPromises.ts';
 
@@ -17,7 +17,7 @@ const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, fi
 let commandLinePromises: Promise<string[]> | undefined;
 
 /** Returns the sorted list of promises. It adds keys and runs to the store of `running`. */
-export async function currentPromises(running: RunningStore, filled: Filled): Promise<string[]> {
+export async function currentPromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
   commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
   const lines = [
     ...manifestPromises(),
@@ -77,7 +77,7 @@ interface Operation {
 
 type Operations = readonly (readonly [route: string, operation: Operation])[];
 
-async function operationsOf(running: RunningStore, { keys }: Filled): Promise<[Operations, unknown]> {
+async function operationsOf(running: RunningStore, { keys }: FilledStore): Promise<[Operations, unknown]> {
   const { body: document } = await running.ask(keys.asker ?? '', 'GET', '/openapi.json');
   const operations = Object.entries(document.paths as Record<string, Record<string, Operation>>).flatMap(
     ([route, methods]) =>
@@ -88,12 +88,12 @@ async function operationsOf(running: RunningStore, { keys }: Filled): Promise<[O
   return [operations, document];
 }
 
-async function routePromises(running: RunningStore, filled: Filled): Promise<string[]> {
+async function routePromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
   const [operations, document] = await operationsOf(running, filled);
   return operations.flatMap(([route, { parameters = [], requestBody, responses }]) => {
     const query = parameters.filter((parameter) => parameter.in === 'query');
     const success = Object.entries(responses).find(([status]) => status.startsWith('2'))?.[1];
-    const answer = success?.content?.['application/json']?.schema;
+    const responseSchema = success?.content?.['application/json']?.schema;
     const body = requestBody?.content['application/json']?.schema;
     return [
       `Route ${route}`,
@@ -106,13 +106,13 @@ async function routePromises(running: RunningStore, filled: Filled): Promise<str
         ),
       ),
       ...(body === undefined ? [] : schemaPromises(route, body, 'request', document)),
-      ...(answer === undefined ? [] : schemaPromises(route, answer, 'answer', document)),
+      ...(responseSchema === undefined ? [] : schemaPromises(route, responseSchema, 'answer', document)),
     ];
   });
 }
 
 /** Returns request bodies that reach a route's permission check without changing anything. */
-function harmless({ requests }: Filled): Record<string, { readonly route: string; readonly body: unknown }> {
+function harmlessRequests({ requests }: FilledStore): Record<string, { readonly route: string; readonly body: unknown }> {
   const guest = { vmid: 183, node: 'pve1', kind: 'qemu' };
   const decided = `/intent/deletion-requests/${requests.rejected}`;
   return {
@@ -128,15 +128,15 @@ function harmless({ requests }: Filled): Record<string, { readonly route: string
 }
 
 /** Lists the permissions that each route accepts, by calling it with one key per permission. */
-async function permissionPromises(running: RunningStore, filled: Filled): Promise<string[]> {
+async function permissionPromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
   const admin = filled.keys.admin ?? '';
-  const people: (readonly [string, string])[] = [['nobody', '']];
+  const callers: (readonly [string, string])[] = [['nobody', '']];
   for (const permission of permissions) {
     const keyRequest = { actor: `only ${permission}`, permissions: [...new Set(['view', permission])] };
-    const made = await running.ask(admin, 'POST', '/auth/keys', keyRequest);
-    people.push([permission, made.body.raw_key]);
+    const created = await running.ask(admin, 'POST', '/auth/keys', keyRequest);
+    callers.push([permission, created.body.raw_key]);
   }
-  const bodies = harmless(filled);
+  const bodies = harmlessRequests(filled);
   const [operations] = await operationsOf(running, filled);
   const lines: string[] = [];
   /** Calls a route with every key and records which ones were accepted. */
@@ -147,15 +147,15 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
     bodyOf: (who: string) => unknown,
   ): Promise<void> => {
     const statuses = await Promise.all(
-      people.map(async ([who, key]) => (await running.ask(key, method, route, bodyOf(who))).status),
+      callers.map(async ([who, key]) => (await running.ask(key, method, route, bodyOf(who))).status),
     );
-    const admitted = people
+    const admitted = callers
       .filter((_person, index) => statuses[index] !== 401 && statuses[index] !== 403)
       .map(([who]) => who);
     const who =
-      admitted.length === people.length
+      admitted.length === callers.length
         ? 'everybody'
-        : admitted.length === people.length - 1 && admitted[0] !== 'nobody'
+        : admitted.length === callers.length - 1 && admitted[0] !== 'nobody'
           ? 'every key'
           : admitted.join(', ');
     lines.push(`${what} lets in ${who}`);
@@ -179,7 +179,7 @@ async function permissionPromises(running: RunningStore, filled: Filled): Promis
   return lines;
 }
 
-async function exportPromises(running: RunningStore, { keys }: Filled): Promise<string[]> {
+async function exportPromises(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
   const lines: string[] = [];
   for (const route of ['/audit/export?format=csv', '/fleet/events/export?format=csv']) {
     const { text } = await running.ask(keys.asker ?? '', 'GET', route);
@@ -193,18 +193,18 @@ async function exportPromises(running: RunningStore, { keys }: Filled): Promise<
   return lines;
 }
 
-async function streamPromises(running: RunningStore, { keys }: Filled): Promise<string[]> {
-  const ending = new AbortController();
+async function streamPromises(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
+  const abort = new AbortController();
   const response = await fetch(`${running.url}/fleet/stream`, {
     headers: { 'x-proxbox-api-key': keys.asker ?? '' },
-    signal: ending.signal,
+    signal: abort.signal,
   });
   let text = '';
   for await (const chunk of response.body ?? []) {
     text += new TextDecoder().decode(chunk);
     if (text.includes('\n\n')) break;
   }
-  ending.abort();
+  abort.abort();
   const event = /^event: (\w+)$/m.exec(text)?.[1];
   return [
     `GET /fleet/stream begins with ${event}`,

@@ -1,10 +1,10 @@
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { type FilledOperations, fillOperations, startUnfinishedDrain } from './fillOperations.ts';
-import { type Filled, fillStore } from './fillStore.ts';
-import { readStore, type StorePlace, startOverStore } from './runningStore.ts';
+import { type FilledStore, fillStore } from './fillStore.ts';
+import { readStore, type StoreLocation, startWithStore } from './runningStore.ts';
 
 /** The data that later versions must find in a recorded store. Release 0.1.0 had no operations. */
-export interface Recording extends Filled {
+export interface Recording extends FilledStore {
   readonly operations?: FilledOperations;
   /** The state of a drain run when its aggregator was killed. */
   readonly killedDrain?: IntentRun;
@@ -12,8 +12,8 @@ export interface Recording extends Filled {
 }
 
 /** Fills a new store through the API, and kills its aggregator in the middle of a drain. */
-export async function recordStore(place: StorePlace): Promise<Recording> {
-  const running = await startOverStore(place);
+export async function recordStore(location: StoreLocation): Promise<Recording> {
+  const running = await startWithStore(location);
   try {
     const filled = await fillStore(running);
     const operations = await fillOperations(running, filled.keys);

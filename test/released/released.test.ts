@@ -11,19 +11,19 @@ import type { Simulator } from '../../src/simulator/simulator.ts';
 import { readIntent } from '../../src/ui/documents/readIntent.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
-import { brokenPromises } from './brokenPromises.ts';
-import { lastingRollback } from './fillOperations.ts';
+import { breakingChanges } from './brokenPromises.ts';
+import { portableRollback } from './fillOperations.ts';
 import { currentPromises } from './presentPromises.ts';
 import type { Recording } from './recordStore.ts';
 import { registrations } from './registeredServers.ts';
-import { losses, type RunningStore, readStore, type StorePlace, startOverStore } from './runningStore.ts';
+import { findLosses, type RunningStore, readStore, type StoreLocation, startWithStore } from './runningStore.ts';
 
 const here = import.meta.dirname;
 const versions = readdirSync(here).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
 const dayMs = 86_400_000;
 
 /** Requests expire after a year at most, so those in recorded stores are extended from today. */
-const prolong = `update deletion_requests set expires_at_ms = ${Date.now() + 365 * dayMs}`;
+const extendRequests = `update deletion_requests set expires_at_ms = ${Date.now() + 365 * dayMs}`;
 /** Acknowledgements are shown for a month. */
 const renew = `update acknowledgements set at_ms = ${Date.now()}`;
 
@@ -62,7 +62,7 @@ for (const version of versions) {
       rmSync(temporary, { recursive: true, force: true });
     });
 
-    const places: Record<string, (updates: string) => Promise<StorePlace>> = {
+    const locations: Record<string, (updates: string) => Promise<StoreLocation>> = {
       async sqlite(updates) {
         const sqlite = path.join(temporary, 'store.db');
         copyFileSync(path.join(folder, 'store.sqlite'), sqlite);
@@ -83,7 +83,7 @@ for (const version of versions) {
       },
     };
 
-    for (const [kind, place] of Object.entries(places)) {
+    for (const [kind, locate] of Object.entries(locations)) {
       describe(`its ${kind} store`, () => {
         const { keys, requests, operations, killedDrain, contents }: Recording = JSON.parse(
           read(`${kind}.json`),
@@ -91,8 +91,8 @@ for (const version of versions) {
         let running: RunningStore;
 
         before(async () => {
-          const updates = operations === undefined ? prolong : `${prolong}; ${renew}`;
-          running = await startOverStore(await place(updates), (simulator) => {
+          const updates = operations === undefined ? extendRequests : `${extendRequests}; ${renew}`;
+          running = await startWithStore(await locate(updates), (simulator) => {
             for (const id of [requests.executable, operations?.rollbacks.approved])
               if (id !== undefined) restoreApprovedGuest(simulator, contents['deletion requests'][id]);
           });
@@ -103,7 +103,7 @@ for (const version of versions) {
           running.ask(keys[who] ?? '', method, route, body);
 
         it('opens with all its data', async () => {
-          assert.deepEqual(losses(contents, await readStore(running, keys)), []);
+          assert.deepEqual(findLosses(contents, await readStore(running, keys)), []);
           assert.equal((await ask('asker', 'GET', '/audit/verify')).body.intact, true);
         });
 
@@ -131,13 +131,13 @@ for (const version of versions) {
 
         if (operations !== undefined) {
           it('executes an approved rollback', async () => {
-            assert.equal(await execute(operations.rollbacks.approved, lastingRollback), 'succeeded');
+            assert.equal(await execute(operations.rollbacks.approved, portableRollback), 'succeeded');
           });
 
           it('returns the stored run for a repeated operation', async () => {
             const { status, body } = await ask('operator', 'POST', '/operate', operations.finishedRequest);
             assert.equal(status, 200);
-            assert.deepEqual(losses(contents.runs[operations.finishedRequest.run_uuid], body), []);
+            assert.deepEqual(findLosses(contents.runs[operations.finishedRequest.run_uuid], body), []);
           });
 
           it('shows its acknowledgements', async () => {
@@ -174,18 +174,18 @@ for (const version of versions) {
 
         if (killedDrain !== undefined)
           it('keeps the finished step of a killed drain, and does not repeat the interrupted step', async () => {
-            const [finished, underWay] = killedDrain.results;
+            const [finished, inProgress] = killedDrain.results;
             const { results } = (await ask('operator', 'GET', `/intent/runs/${killedDrain.run_uuid}`)).body;
-            assert.deepEqual(losses(finished, results[0]), []);
-            assert.equal(results[1].proxmox_upid, underWay?.proxmox_upid);
+            assert.deepEqual(findLosses(finished, results[0]), []);
+            assert.equal(results[1].proxmox_upid, inProgress?.proxmox_upid);
             assert.notEqual(results[1].status, 'succeeded');
             const { guestNodes } = running.simulator.world.cluster('lab').world.store;
-            assert.equal(guestNodes.get(underWay?.vmid ?? 0), underWay?.node);
+            assert.equal(guestNodes.get(inProgress?.vmid ?? 0), inProgress?.node);
           });
 
         if (kind === 'sqlite')
           it('still has every released route, field, option, setting and command', async () => {
-            const broken = brokenPromises(
+            const broken = breakingChanges(
               read('promises.txt').trim().split('\n'),
               await currentPromises(running, { keys, requests }),
             );

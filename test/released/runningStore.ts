@@ -10,9 +10,9 @@ import { type RegisteredServers, startRegisteredServers } from './registeredServ
 
 const cli = 'src/aggregator/cli.ts';
 
-export type StorePlace = { readonly sqlite: string } | { readonly postgres: string };
+export type StoreLocation = { readonly sqlite: string } | { readonly postgres: string };
 
-export interface Answer {
+export interface HttpResult {
   readonly status: number;
   readonly text: string;
   // biome-ignore lint/suspicious/noExplicitAny: these tests read answers as a client without our types does.
@@ -24,7 +24,7 @@ export interface RunningStore {
   readonly ready: unknown;
   readonly simulator: Simulator;
   readonly registered: RegisteredServers;
-  ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
+  ask(key: string, method: string, route: string, body?: unknown): Promise<HttpResult>;
   /** Runs `aggregator keys …` against the same store and returns its output. */
   keys(...args: readonly string[]): Promise<string>;
   /** Kills the aggregator to simulate a crash. `stop` must still be called. */
@@ -44,8 +44,8 @@ export function runNode(
 }
 
 /** Starts the aggregator. `prepare` can modify the simulated cluster before it is first read. */
-export async function startOverStore(
-  store: StorePlace,
+export async function startWithStore(
+  store: StoreLocation,
   prepare: (simulator: Simulator) => void = () => undefined,
 ): Promise<RunningStore> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
@@ -87,9 +87,9 @@ export async function startOverStore(
       return { status: response.status, text, body: isJson ? JSON.parse(text) : undefined };
     },
     async keys(...args) {
-      const ran = await runNode([cli, 'keys', ...args, '--config', config]);
-      if (ran.status !== 0) throw new Error(`keys ${args.join(' ')}: ${ran.stderr}`);
-      return ran.stdout.trim();
+      const result = await runNode([cli, 'keys', ...args, '--config', config]);
+      if (result.status !== 0) throw new Error(`keys ${args.join(' ')}: ${result.stderr}`);
+      return result.stdout.trim();
     },
     async kill() {
       program.process.child.kill('SIGKILL');
@@ -106,10 +106,10 @@ export async function startOverStore(
 
 /** Returns a function that sends a request with one of `keys` and throws unless it succeeds. */
 export function successfulCalls(running: RunningStore, keys: Record<string, string>) {
-  return async (who: string, method: string, route: string, body?: unknown): Promise<Answer['body']> => {
-    const answer = await running.ask(keys[who] ?? '', method, route, body);
-    if (answer.status >= 300) throw new Error(`${method} ${route}: ${answer.status} ${answer.text}`);
-    return answer.body;
+  return async (who: string, method: string, route: string, body?: unknown): Promise<HttpResult['body']> => {
+    const result = await running.ask(keys[who] ?? '', method, route, body);
+    if (result.status >= 300) throw new Error(`${method} ${route}: ${result.status} ${result.text}`);
+    return result.body;
   };
 }
 
@@ -117,8 +117,8 @@ export function successfulCalls(running: RunningStore, keys: Record<string, stri
 export async function readStore(running: RunningStore, keys: Record<string, string>) {
   const call = successfulCalls(running, keys);
   const get = (who: string, route: string) => call(who, 'GET', route);
-  const whose: Record<string, number> = {};
-  for (const [name, key] of Object.entries(keys)) whose[name] = (await running.ask(key, 'GET', '/me')).status;
+  const keyStatuses: Record<string, number> = {};
+  for (const [name, key] of Object.entries(keys)) keyStatuses[name] = (await running.ask(key, 'GET', '/me')).status;
   // A later version finishes work in progress, so only completed work must stay the same.
   const runs = (await get('asker', '/intent/runs')).runs.filter(({ state }: Row) => state === 'done');
   const journal = (await get('asker', '/audit?limit=500')).entries.filter(
@@ -127,7 +127,7 @@ export async function readStore(running: RunningStore, keys: Record<string, stri
   const registrations = async (route: string) =>
     keys.plugin === undefined ? {} : byId(await get('plugin', route), 'id');
   return {
-    'status of each key': whose,
+    'status of each key': keyStatuses,
     keys: byId((await get('admin', '/auth/keys')).keys, 'id', ['last_used_at']),
     settings: await get('admin', '/intent/settings'),
     runs: byId(runs, 'run_uuid'),
@@ -156,14 +156,14 @@ function byId(rows: readonly Row[], id: string, without: readonly string[] = [])
 }
 
 /** Returns one sentence for each expected value that is missing or different. Additional values are allowed. */
-export function losses(expected: unknown, found: unknown, place = ''): string[] {
-  if (typeof expected === 'object' && expected !== null && typeof found === 'object' && found !== null) {
+export function findLosses(expected: unknown, actual: unknown, parentPath = ''): string[] {
+  if (typeof expected === 'object' && expected !== null && typeof actual === 'object' && actual !== null) {
     return Object.entries(expected).flatMap(([name, value]) => {
-      const at = place === '' ? name : `${place} › ${name}`;
-      return name in found ? losses(value, (found as Row)[name], at) : [`${at} is gone`];
+      const at = parentPath === '' ? name : `${parentPath} › ${name}`;
+      return name in actual ? findLosses(value, (actual as Row)[name], at) : [`${at} is gone`];
     });
   }
-  return Object.is(expected, found)
+  return Object.is(expected, actual)
     ? []
-    : [`${place} was ${JSON.stringify(expected)} and is ${JSON.stringify(found)}`];
+    : [`${parentPath} was ${JSON.stringify(expected)} and is ${JSON.stringify(actual)}`];
 }

@@ -32,7 +32,7 @@ export type Obligation = 'gives' | 'may give' | 'needs' | 'takes';
 
 interface Found {
   readonly types: Set<string>;
-  isSure: boolean;
+  isRequired: boolean;
 }
 
 /** Returns lines in the format `WHERE gives PATH: TYPES`. References are resolved against `root`. */
@@ -44,69 +44,69 @@ export function schemaPromises(
 ): string[] {
   const found = new Map<string, Found>();
   visit(schema, '', true, []);
-  return [...found].flatMap(([path, { types, isSure }]) => {
-    const verb: Obligation = direction === 'answer' ? (isSure ? 'gives' : 'may give') : isSure ? 'needs' : 'takes';
+  return [...found].flatMap(([path, { types, isRequired }]) => {
+    const verb: Obligation = direction === 'answer' ? (isRequired ? 'gives' : 'may give') : isRequired ? 'needs' : 'takes';
     return types.size === 0
       ? []
       : [`${where} ${verb} ${path === '' ? 'value' : path}: ${[...types].sort().join(' ')}`];
   });
 
-  function note(path: string, types: readonly string[], isSure: boolean): void {
+  function record(path: string, types: readonly string[], isRequired: boolean): void {
     const known = found.get(path);
     if (known === undefined) {
-      found.set(path, { types: new Set(types), isSure });
+      found.set(path, { types: new Set(types), isRequired });
       return;
     }
     for (const type of types) known.types.add(type);
-    known.isSure &&= isSure;
+    known.isRequired &&= isRequired;
   }
 
-  function visit(given: JsonSchema, path: string, isSure: boolean, refs: readonly string[]): void {
-    if (given.$ref !== undefined) {
+  function visit(current: JsonSchema, path: string, isRequired: boolean, refs: readonly string[]): void {
+    if (current.$ref !== undefined) {
       // A recursive schema is described once.
-      if (!refs.includes(given.$ref)) visit(resolve(given.$ref), path, isSure, [...refs, given.$ref]);
+      if (!refs.includes(current.$ref)) visit(resolve(current.$ref), path, isRequired, [...refs, current.$ref]);
       return;
     }
-    const variants = given.anyOf ?? given.oneOf;
+    const variants = current.anyOf ?? current.oneOf;
     if (variants !== undefined) {
       const objects = variants.filter(({ properties }) => properties !== undefined);
       for (const variant of variants) {
-        visit(variant, path, isSure, refs);
+        visit(variant, path, isRequired, refs);
         // A field that another variant lacks is optional.
         for (const name of Object.keys(variant.properties ?? {}))
           if (objects.some(({ properties }) => properties?.[name] === undefined))
-            note(`${path}${path === '' ? '' : '.'}${name}`, [], false);
+            record(`${path}${path === '' ? '' : '.'}${name}`, [], false);
       }
       return;
     }
-    for (const part of given.allOf ?? []) visit(part, path, isSure, refs);
-    note(path, typesOf(given), isSure);
-    for (const [name, property] of Object.entries(given.properties ?? {})) {
-      const isThere =
-        given.required?.includes(name) === true || (direction === 'answer' && 'default' in property);
-      visit(property, `${path}${path === '' ? '' : '.'}${name}`, isThere, refs);
+    for (const part of current.allOf ?? []) visit(part, path, isRequired, refs);
+    record(path, typesOf(current), isRequired);
+    for (const [name, property] of Object.entries(current.properties ?? {})) {
+      const isPresent =
+        current.required?.includes(name) === true || (direction === 'answer' && 'default' in property);
+      visit(property, `${path}${path === '' ? '' : '.'}${name}`, isPresent, refs);
     }
-    if (given.items !== undefined) visit(given.items, `${path}[]`, true, refs);
-    if (typeof given.additionalProperties === 'object')
-      visit(given.additionalProperties, `${path}${path === '' ? '' : '.'}*`, true, refs);
+    if (current.items !== undefined) visit(current.items, `${path}[]`, true, refs);
+    if (typeof current.additionalProperties === 'object')
+      visit(current.additionalProperties, `${path}${path === '' ? '' : '.'}*`, true, refs);
   }
 
-  function typesOf(given: JsonSchema): string[] {
+  function typesOf(current: JsonSchema): string[] {
     // Responses may gain enum values, but a request value that was accepted must stay accepted.
-    const values = given.enum ?? (given.const === undefined ? undefined : [given.const]);
+    const values = current.enum ?? (current.const === undefined ? undefined : [current.const]);
     if (values !== undefined)
       return values.map((value) =>
         direction === 'request' ? JSON.stringify(value) : value === null ? 'null' : typeof value,
       );
-    if (given.type === undefined)
-      return given.allOf === undefined && given.properties === undefined ? ['anything'] : [];
-    const types = typeof given.type === 'string' ? [given.type] : given.type;
-    return direction === 'request' ? [...types, ...limitsOf(given)] : [...types];
+    if (current.type === undefined)
+      return current.allOf === undefined && current.properties === undefined ? ['anything'] : [];
+    const types = typeof current.type === 'string' ? [current.type] : current.type;
+    return direction === 'request' ? [...types, ...limitsOf(current)] : [...types];
   }
 
-  function limitsOf(given: JsonSchema): string[] {
+  function limitsOf(current: JsonSchema): string[] {
     const limits = (['minimum', 'maximum', 'minLength', 'maxLength', 'minItems', 'maxItems'] as const).map(
-      (name) => [name, given[name]] as const,
+      (name) => [name, current[name]] as const,
     );
     // The safe integer range is not a limit of the API.
     return limits

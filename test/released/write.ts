@@ -9,7 +9,7 @@ import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
 import { currentPromises } from './presentPromises.ts';
 import { recordStore } from './recordStore.ts';
-import { startOverStore } from './runningStore.ts';
+import { startWithStore } from './runningStore.ts';
 
 const target = path.join(process.argv[2] ?? import.meta.dirname, productVersion);
 const shownTarget = path.relative(process.cwd(), target);
@@ -34,7 +34,7 @@ async function recordSqliteAndPromises(): Promise<void> {
   database.prepare('vacuum into ?').run(path.join(draft, 'store.sqlite'));
   database.close();
 
-  const running = await startOverStore({ sqlite });
+  const running = await startWithStore({ sqlite });
   try {
     save('promises.txt', `${(await currentPromises(running, recording)).join('\n')}\n`);
   } finally {

@@ -35,13 +35,13 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   model.alarms.acknowledgements.onDidEnd(({ cluster, alarm, atMs }) => {
     void intent.endAcknowledgement(cluster, { alarm, atMs });
   });
-  const need = connection.watch();
+  const subscription = connection.watch();
   return {
     intent,
     lost: (): Alarm | undefined => model.alarms.all().find(({ kind }) => kind === 'nodeLost'),
     acknowledgements: () => model.clusters()[0]?.record.acknowledgements,
     close(): void {
-      need.dispose();
+      subscription.dispose();
       model.dispose();
       connection.dispose();
       http.dispose();

@@ -35,10 +35,10 @@ describe('consoles of guests and nodes', () => {
     service.request('mira', 'POST', '/consoles', { cluster: 'lab', ...body });
   const join = (id: unknown, headers: Record<string, string> = { 'x-proxbox-api-key': people.mira }) =>
     new WebSocket(`${service.urls[0]?.replace('http', 'ws')}/consoles/${id}`, 'binary', { headers });
-  const enter = async (body: object): Promise<{ answer: Answer; reader: SocketReader }> => {
-    const answer = await open(body);
-    assert.equal(answer.status, 200, answer.text);
-    return { answer, reader: await new SocketReader(join(answer.body.console_id)).opened() };
+  const enter = async (body: object): Promise<{ response: Answer; reader: SocketReader }> => {
+    const response = await open(body);
+    assert.equal(response.status, 200, response.text);
+    return { response, reader: await new SocketReader(join(response.body.console_id)).opened() };
   };
   const guest = (vmid: number): GuestWorld => {
     const found = service.simulator.world.cluster('lab').world.guests.get(vmid);
@@ -71,9 +71,9 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('opens a container terminal, and journals its start and end but no input', async () => {
-    const { answer, reader } = await enter({ vmid: container, name: 'dns' });
-    assert.equal(answer.body.display, 'terminal');
-    assert.equal(answer.body.password, null);
+    const { response, reader } = await enter({ vmid: container, name: 'dns' });
+    assert.equal(response.body.display, 'terminal');
+    assert.equal(response.body.password, null);
     await reader.until('dns login: ');
     reader.socket.send(typed('mira\r'));
     await reader.until('Password: ');
@@ -104,26 +104,26 @@ describe('consoles of guests and nodes', () => {
   });
 
   it("opens a VM's graphical console", async () => {
-    const { answer, reader } = await enter({ vmid: machine });
-    assert.equal(answer.body.display, 'screen');
-    const visitor = new RfbVisitor(reader);
-    assert.equal(await visitor.enter(String(answer.body.password)), 0);
-    assert.equal(visitor.name, 'web-1');
-    assert.ok((await visitor.requestUpdate(false)).dots.length > 100_000);
+    const { response, reader } = await enter({ vmid: machine });
+    assert.equal(response.body.display, 'screen');
+    const vncClient = new RfbVisitor(reader);
+    assert.equal(await vncClient.enter(String(response.body.password)), 0);
+    assert.equal(vncClient.name, 'web-1');
+    assert.ok((await vncClient.requestUpdate(false)).dots.length > 100_000);
     reader.socket.close();
   });
 
   it("opens a VM's serial terminal, by default if that is its display", async () => {
     guest(serial).config.set('serial0', 'socket');
     const screen = await enter({ vmid: serial });
-    assert.deepEqual([screen.answer.body.display, screen.answer.body.has_terminal], ['screen', true]);
+    assert.deepEqual([screen.response.body.display, screen.response.body.has_terminal], ['screen', true]);
     screen.reader.socket.close();
     const terminal = await enter({ vmid: serial, display: 'terminal' });
     await terminal.reader.until('ci-runner-1 login: ');
     terminal.reader.socket.close();
     guest(serial).config.set('vga', 'serial0');
     const byItself = await enter({ vmid: serial });
-    assert.equal(byItself.answer.body.display, 'terminal');
+    assert.equal(byItself.response.body.display, 'terminal');
     byItself.reader.socket.close();
     const none = await open({ vmid: serial, display: 'screen' });
     assert.deepEqual([none.status, none.body.reason], [409, 'no_screen']);
@@ -131,8 +131,8 @@ describe('consoles of guests and nodes', () => {
 
   it('opens the shell of a node other than the connected one', async () => {
     const node = [...service.simulator.world.cluster('edge').world.nodes.keys()].at(-1);
-    const { answer, reader } = await enter({ cluster: 'edge', node });
-    assert.equal(answer.body.node, node);
+    const { response, reader } = await enter({ cluster: 'edge', node });
+    assert.equal(response.body.node, node);
     await reader.until(`${node} login: `);
     reader.socket.close();
   });
@@ -184,9 +184,9 @@ describe('consoles of guests and nodes', () => {
       [{ cluster: 'moon', vmid: 1 }, 403, 'endpoint_not_found', /moon/],
     ];
     for (const [body, status, reason, pattern] of cases) {
-      const answer = await open(body);
-      assert.deepEqual([answer.status, answer.body.reason], [status, reason], answer.text);
-      assert.match(String(answer.body.detail), pattern);
+      const response = await open(body);
+      assert.deepEqual([response.status, response.body.reason], [status, reason], response.text);
+      assert.match(String(response.body.detail), pattern);
     }
     for (const body of [{}, { vmid: 101, node: 'pve1' }, { vmid: 101, display: 'hologram' }, { vmid: -1 }])
       assert.equal((await open(body)).status, 422, JSON.stringify(body));
@@ -246,11 +246,11 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('closes the consoles of a revoked key', async () => {
-    const made = await service.request('mira', 'POST', '/auth/keys', {
+    const created = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'ann',
       permissions: ['view', 'open_console'],
     });
-    const headers = { 'x-proxbox-api-key': String(made.body.raw_key) };
+    const headers = { 'x-proxbox-api-key': String(created.body.raw_key) };
     const reply = await fetch(`${service.urls[0]}/consoles`, {
       method: 'POST',
       headers,
@@ -260,7 +260,7 @@ describe('consoles of guests and nodes', () => {
     const socket = join(id, headers);
     assert.equal(await statusOf(socket), 101);
     const closed = once(socket, 'close');
-    await service.request('mira', 'DELETE', `/auth/keys/${made.body.id}`);
+    await service.request('mira', 'DELETE', `/auth/keys/${created.body.id}`);
     const [code, reason] = (await closed) as [number, Buffer];
     assert.deepEqual([code, String(reason)], [4001, consoleProxyMessages.keyRevoked()]);
     const { actor, message } = await closing();
@@ -272,10 +272,10 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('requires the open_console permission', async () => {
-    const made = await service.request('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
+    const created = await service.request('mira', 'POST', '/auth/keys', { actor: 'bo', permissions: ['view'] });
     const reply = await fetch(`${service.urls[0]}/consoles`, {
       method: 'POST',
-      headers: { 'x-proxbox-api-key': String(made.body.raw_key) },
+      headers: { 'x-proxbox-api-key': String(created.body.raw_key) },
       body: JSON.stringify({ cluster: 'lab', vmid: container }),
     });
     assert.equal(reply.status, 403);
@@ -286,13 +286,13 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('limits the number of consoles per key', async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: maxConsolesPerKey + 5 }, () => open({ vmid: container })),
     );
-    const rejected = answers.filter(({ status }) => status === 503);
+    const rejected = responses.filter(({ status }) => status === 503);
     assert.ok(rejected.length >= 5, `${rejected.length} refused`);
     assert.equal(rejected[0]?.body.reason, 'too_many_consoles');
-    const sockets = answers.flatMap(({ status, body }) => (status === 200 ? [join(body.console_id)] : []));
+    const sockets = responses.flatMap(({ status, body }) => (status === 200 ? [join(body.console_id)] : []));
     await Promise.all(sockets.map((socket) => once(socket, 'open')));
     await Promise.all(
       sockets.map((socket) => {

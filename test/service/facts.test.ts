@@ -147,8 +147,8 @@ describe('guest, storage and task details', function () {
     for (const bad of ['', '?since=x', '?since=0&errors=1'])
       assert.equal((await service.ask(`/fleet/failed-tasks${bad}`)).status, 422, bad);
     await service.fault('lab', { kind: 'down' });
-    const silent = await ask('/fleet/failed-tasks?since=0', failedTasksSchema);
-    assert.equal(silent.unread.length, 3);
+    const unreachable = await ask('/fleet/failed-tasks?since=0', failedTasksSchema);
+    assert.equal(unreachable.unread.length, 3);
     await service.fault('lab', { kind: 'none' });
   });
 

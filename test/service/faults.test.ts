@@ -32,7 +32,7 @@ describe('a failing cluster', () => {
   let baseline: Summary;
 
   async function summary(): Promise<{ readonly body: Summary; readonly durationMs: number }> {
-    const { status, body, durationMs } = await service.ask(summaryPath, { isAnew: true });
+    const { status, body, durationMs } = await service.ask(summaryPath, { bypassCache: true });
     assert.equal(status, 200);
     return { body: body as Summary, durationMs };
   }

@@ -15,7 +15,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { type Service, serviceKey, startService } from './harness.ts';
 
 /** Posts to a prediction route. */
-async function foresee<Reply>(
+async function predict<Reply>(
   service: Service,
   path: string,
   body: unknown,
@@ -42,7 +42,7 @@ async function eventually<T>(read: () => Promise<T>, isMet: (value: T) => boolea
 async function startLab(speed: number): Promise<Service> {
   const service = await startService({ simulator: { clusters: ['lab'], speed } });
   await eventually(
-    () => foresee<WhatIf>(service, '/fleet/what-if', { cluster: 'lab', nodes: ['pve1'] }),
+    () => predict<WhatIf>(service, '/fleet/what-if', { cluster: 'lab', nodes: ['pve1'] }),
     ({ status, body }) => status === 200 && body.unknowns.length === 0,
   );
   return service;
@@ -55,7 +55,7 @@ describe('predictions over HTTP', () => {
   });
   after(() => service.stop());
 
-  const post = <Reply>(path: string, body: unknown) => foresee<Reply>(service, path, body);
+  const post = <Reply>(path: string, body: unknown) => predict<Reply>(service, path, body);
   const ask = (body: unknown) => post<WhatIf>('/fleet/what-if', body);
 
   it('predict the failure of each node without changing anything', async () => {
@@ -146,7 +146,7 @@ describe('a predicted node failure', () => {
       });
       try {
         const { body: reported } = await eventually(
-          () => foresee<WhatIf>(service, '/fleet/what-if', { cluster, nodes }),
+          () => predict<WhatIf>(service, '/fleet/what-if', { cluster, nodes }),
           ({ status, body }) => status === 200 && body.unknowns.length === 0,
         );
         const { url, token } = service.simulator.admin;
@@ -156,8 +156,8 @@ describe('a predicted node failure', () => {
             headers: { authorization: `Bearer ${token}` },
             body: JSON.stringify({ on: false }),
           });
-        const foreseen = reported.resources.map(({ sid, to }) => `${sid} ${to}`).sort();
-        assert.ok(foreseen.length > 2);
+        const predicted = reported.resources.map(({ sid, to }) => `${sid} ${to}`).sort();
+        assert.ok(predicted.length > 2);
         const placed = async (): Promise<string[]> => {
           const fleet = fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
           const moved = new Set(reported.resources.map(({ sid }) => sid));
@@ -168,7 +168,7 @@ describe('a predicted node failure', () => {
             ? fleet.resources.flatMap(({ sid, node }) => (moved.has(sid) ? [`${sid} ${node}`] : [])).sort()
             : [];
         };
-        await eventually(placed, (places) => places.join() === foreseen.join());
+        await eventually(placed, (places) => places.join() === predicted.join());
       } finally {
         await service.stop();
       }
@@ -184,7 +184,7 @@ describe('a predicted drain', () => {
 
   const ready = async (node: string): Promise<MaintenanceReadiness> =>
     maintenanceReadinessSchema.parse(
-      (await foresee(service, '/fleet/maintenance-readiness', { cluster: 'lab', node })).body,
+      (await predict(service, '/fleet/maintenance-readiness', { cluster: 'lab', node })).body,
     );
   const sendCommand = async (path: string, body: object): Promise<void> => {
     const { url, token } = service.simulator.admin;
@@ -197,9 +197,9 @@ describe('a predicted drain', () => {
   };
 
   it('moves resources as predicted, counts them, and detects the power-off', async () => {
-    const foreseen = await ready('pve2');
-    assert.equal(foreseen.isExact, true, foreseen.unknowns.join());
-    const moves = foreseen.resources.filter(({ fate }) => fate === 'moves');
+    const predicted = await ready('pve2');
+    assert.equal(predicted.isExact, true, predicted.unknowns.join());
+    const moves = predicted.resources.filter(({ fate }) => fate === 'moves');
     assert.ok(moves.length > 0);
     await sendCommand('pve2/maintenance', { enabled: true });
     const { drain } = await eventually(

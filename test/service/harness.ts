@@ -32,7 +32,7 @@ export interface JsonReply {
 /** Sends a request over a new connection. */
 export function request(
   url: string,
-  options: { method?: string; key?: string | null; isAnew?: boolean } = {},
+  options: { method?: string; key?: string | null; bypassCache?: boolean } = {},
 ): Promise<JsonReply> {
   const startedMs = performance.now();
   const key = options.key === undefined ? serviceKey : options.key;
@@ -44,7 +44,7 @@ export function request(
         agent: false,
         headers: {
           ...(key === null ? {} : { 'x-proxbox-api-key': key }),
-          ...(options.isAnew === true ? { 'cache-control': 'no-cache' } : {}),
+          ...(options.bypassCache === true ? { 'cache-control': 'no-cache' } : {}),
         },
       },
       (response) => {
@@ -107,7 +107,7 @@ export interface Service {
   readonly collector: FleetCollector;
   readonly url: string;
   /** Sends a request. `bypassCache` forces a request to Proxmox. */
-  ask(path: string, options?: { method?: string; isAnew?: boolean }): Promise<JsonReply>;
+  ask(path: string, options?: { method?: string; bypassCache?: boolean }): Promise<JsonReply>;
   /** Activates a fault. `none` clears it. */
   fault(cluster: string, fault: Fault): Promise<void>;
   stop(): Promise<void>;

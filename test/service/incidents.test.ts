@@ -65,7 +65,7 @@ interface Incident {
   readonly cluster?: 'prod' | 'lab';
   readonly stage: (service: Service, live: LiveCluster) => Promise<void> | void;
   /** Whether the incident must exist before the first poll, because that data is read rarely. */
-  readonly isThere?: boolean;
+  readonly isPreexisting?: boolean;
   /** The expected status bar text. */
   readonly bar: RegExp;
   readonly hover?: RegExp;
@@ -171,7 +171,7 @@ const incidents: readonly Incident[] = [
   },
   {
     title: 'a backup failed',
-    isThere: true,
+    isPreexisting: true,
     stage: ({ simulator }, { world }) => {
       const task = world.tasks.start('px-02', 'vzdump', '', simulator.world.nowMs);
       world.tasks.finish(task, simulator.world.nowMs + 1_000, 'job errors');
@@ -216,7 +216,7 @@ const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
     cluster: 'lab',
-    isThere: true,
+    isPreexisting: true,
     stage: async (_service, { world }) => {
       const authority = await createAuthority('lab');
       for (const node of world.nodes.values())
@@ -238,31 +238,31 @@ describe('the status bar reports the incident when', () => {
     bar,
     hover = /./,
     isOtherBroken = false,
-    isThere = false,
+    isPreexisting = false,
   } of incidents) {
     it(title, async () => {
       const service = await startService({ simulator: { clusters: [cluster], speed: 5 } });
       const begin = () => stage(service, service.simulator.world.cluster(cluster));
-      if (isThere) await begin();
-      const shown = openConsole(service, isOtherBroken);
-      const need = service.collector.watch({ guestConfigs: true });
-      let seen = shown.read();
+      if (isPreexisting) await begin();
+      const ui = openConsole(service, isOtherBroken);
+      const subscription = service.collector.watch({ guestConfigs: true });
+      let seen = ui.read();
       try {
-        while (!isThere && !messagePattern(quorumStateMessages.quorate).test(seen.rows)) {
+        while (!isPreexisting && !messagePattern(quorumStateMessages.quorate).test(seen.rows)) {
           await sleep(100);
-          seen = shown.read();
+          seen = ui.read();
         }
-        if (!isThere) await begin();
+        if (!isPreexisting) await begin();
         const untilMs = Date.now() + 45_000;
         while (!(bar.test(seen.bar) && hover.test(seen.hover)) && Date.now() < untilMs) {
           await sleep(100);
-          seen = shown.read();
+          seen = ui.read();
         }
         assert.match(seen.bar, bar, seen.rows);
         assert.match(seen.hover, hover);
       } finally {
-        need.dispose();
-        shown.close();
+        subscription.dispose();
+        ui.close();
         await service.stop();
       }
     }).timeout(90_000);

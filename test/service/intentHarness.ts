@@ -99,7 +99,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
       logger: options.logger ?? nullLogger,
       random: () => 0.5,
       allowedHosts: loopbackHosts,
-      taskPauseMs: options.taskPauseMs ?? 10,
+      taskPollIntervalMs: options.taskPauseMs ?? 10,
       ...(options.taskTimeoutMs === undefined ? {} : { taskTimeoutMs: options.taskTimeoutMs }),
     });
     opened.push(one);

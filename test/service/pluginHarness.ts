@@ -66,7 +66,7 @@ export class PluginFixture {
       logger: nullLogger,
       random: () => 0.5,
       allowedHosts: loopbackHosts,
-      taskPauseMs: 10,
+      taskPollIntervalMs: 10,
     });
     const url = await opened.app.listen({ host: '127.0.0.1', port: 0 });
     const running: RunningBackend = {

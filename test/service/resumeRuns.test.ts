@@ -123,7 +123,7 @@ describe('drains on two aggregators that share a store', () => {
     const [operator, viewer] = [await newKey('ann', ['operate_guests']), await newKey('vera', ['manage_ha'])];
     const uuid = await interruptedDrain();
     const { store } = sideOf(1);
-    await store.runs.note(uuid, { active_at_ms: store.clock.now() - 6 * 60_000 });
+    await store.runs.setControlFlags(uuid, { active_at_ms: store.clock.now() - 6 * 60_000 });
     await takeOver();
     const paused = await held(uuid);
     assert.deepEqual([paused.is_paused, paused.results[0]?.status, tasks()], [true, 'succeeded', [1, 0, 0]]);

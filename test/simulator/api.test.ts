@@ -94,7 +94,7 @@ describe('simulated API over HTTPS', () => {
     ];
     for (const [what, headers, reason] of wrong) {
       it(`refuses ${what} with 401 and the reason phrase alone, after three seconds`, async () => {
-        const { result, tookMs } = await passTime(clock, getAs('lab', '/version', headers));
+        const { result, durationMs: tookMs } = await passTime(clock, getAs('lab', '/version', headers));
         assert.ok(tookMs >= 3000);
         assert.equal(result.headers.connection, 'close');
         assert.equal(result.status, 401);
@@ -461,12 +461,12 @@ describe('simulated API over HTTPS', () => {
     });
 
     it('calls for it end with 595 and no body', async () => {
-      const { result, tookMs } = await passTime(clock, get('lab', '/nodes/pve3/status'));
+      const { result, durationMs: tookMs } = await passTime(clock, get('lab', '/nodes/pve3/status'));
       assert.deepEqual([result.status, result.reason, result.body], [595, 'Connection timed out', '']);
       assert.ok(tookMs >= 30_000);
       const later = await passTime(clock, get('lab', '/nodes/pve3/status'));
       assert.equal(later.result.reason, 'No route to host');
-      assert.ok(later.tookMs >= 7000);
+      assert.ok(later.durationMs >= 7000);
     });
 
     it('the rest of the cluster still answers, with the node offline', async () => {

@@ -75,7 +75,7 @@ describe('simulated faults over real sockets', () => {
 
   it('slow: the answer comes after the delay', async () => {
     await fault('slow', { delayMs: 7000, path: '/nodes' });
-    const { result, tookMs } = await passTime(clock, get('/nodes'));
+    const { result, durationMs: tookMs } = await passTime(clock, get('/nodes'));
     assert.equal(result.status, 200);
     assert.ok(tookMs >= 7000);
   });

@@ -267,7 +267,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.match(await pve.ends('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
     assert.match(await pve.ends('DELETE', '/nodes/pve1/qemu/150'), denied);
     assert.equal(await pve.ends('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
-    const { result, tookMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
+    const { result, durationMs: tookMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
     assert.deepEqual(result, [595, 'Connection timed out']);
     assert.ok(tookMs >= 30_000, 'the first call waits for a connection');
     assert.deepEqual((await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'))).result, [

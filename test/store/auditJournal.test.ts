@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
-import { AuditUnavailable } from '../../src/aggregator/audit/auditUnavailable.ts';
+import { AuditUnavailableError } from '../../src/aggregator/audit/auditUnavailable.ts';
 import { ChangeRejectedError } from '../../src/aggregator/audit/refusedChange.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { undoSteps } from './support/undoSteps.ts';
+import { undoMigrations } from './support/undoSteps.ts';
 
 describeOnEngines('audit journal', (stores) => {
   const action = {
@@ -103,8 +103,8 @@ describeOnEngines('audit journal', (stores) => {
   }
 
   it('does not fork when two processes write at once', async () => {
-    const place = await stores.next();
-    const writers = [await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const writers = [await stores.open(location), await stores.open(location)];
     await Promise.all(
       Array.from({ length: 60 }, async (_, index) => {
         const { audit } = writers[index % 2]!;
@@ -119,16 +119,16 @@ describeOnEngines('audit journal', (stores) => {
   it('rejects an action that cannot be journaled', async () => {
     const { audit, db } = await stores.fresh();
     await sql`drop table audit`.execute(db);
-    await assert.rejects(audit.begin(action), AuditUnavailable);
+    await assert.rejects(audit.begin(action), AuditUnavailableError);
   });
 
   it("records the result of a store change in that change's transaction", async () => {
     const { audit, db } = await stores.fresh();
-    const change = (why: Error | null) =>
+    const change = (error: Error | null) =>
       audit.change(action, async (on) => {
         const row = { name: 'colour', value_json: '"red"', updated_at_ms: 1, updated_by: 'anna' };
         await on.insertInto('settings').values(row).execute();
-        if (why !== null) throw why;
+        if (error !== null) throw error;
       });
     await assert.rejects(change(new Error('disk full')), /disk full/);
     await assert.rejects(change(new ChangeRejectedError('Not that colour.')), /Not that colour/);
@@ -182,10 +182,10 @@ describeOnEngines('audit journal', (stores) => {
   });
 
   it('lets another process complete an entry', async () => {
-    const place = await stores.next();
-    const { audit } = await stores.open(place);
+    const location = await stores.next();
+    const { audit } = await stores.open(location);
     const entryId = await audit.begin(action);
-    const other = await stores.open(place);
+    const other = await stores.open(location);
     await other.audit.complete(entryId, { result: 'outcome_unknown' });
     assert.equal((await audit.list({})).entries[0]?.result, 'outcome_unknown');
     await audit.complete(entryId, { result: 'succeeded' });
@@ -200,42 +200,42 @@ describeOnEngines('audit journal', (stores) => {
   });
 
   it('lists open entries, and completes each once across processes', async () => {
-    const place = await stores.next();
-    const processes = [await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const processes = [await stores.open(location), await stores.open(location)];
     const { audit, clock } = processes[0]!;
     const entryId = await audit.begin(action);
     await audit.complete(await audit.begin(action), { result: 'succeeded' });
     await stores.clock.advance(60_000);
     const late = await audit.begin(action);
-    const forgotten = async (beforeMs: number) =>
-      (await audit.forgotten(beforeMs)).map(({ entry_id: id }) => id);
-    assert.deepEqual(await forgotten(clock.now()), [entryId]);
-    assert.deepEqual(await forgotten(clock.now() + 60_000), [entryId, late]);
+    const openEntries = async (beforeMs: number) =>
+      (await audit.listOpenBefore(beforeMs)).map(({ entry_id: id }) => id);
+    assert.deepEqual(await openEntries(clock.now()), [entryId]);
+    assert.deepEqual(await openEntries(clock.now() + 60_000), [entryId, late]);
     await Promise.all(
       Array.from({ length: 10 }, (_, index) =>
         processes[index % 2]!.audit.complete(entryId, { result: 'outcome_unknown' }),
       ),
     );
-    assert.deepEqual(await forgotten(clock.now()), []);
+    assert.deepEqual(await openEntries(clock.now()), []);
     // Simulates a stale row from a process that predates `audit_open`.
     const { db } = processes[0]!;
     await db.insertInto('audit_open').values({ entry_id: entryId, at_ms: 1 }).execute();
     await audit.complete(entryId, { result: 'failed' });
-    assert.deepEqual(await forgotten(clock.now()), []);
+    assert.deepEqual(await openEntries(clock.now()), []);
     const verified = await audit.verify();
     assert.deepEqual([verified.intact, verified.rows], [true, 5]);
   });
 
   it('finds entries that were left open before the audit_open migration', async () => {
-    const place = await stores.next();
-    const before = await stores.open(place);
+    const location = await stores.next();
+    const before = await stores.open(location);
     const entryId = await before.audit.begin(action);
     await before.audit.complete(await before.audit.begin(action), { result: 'succeeded' });
-    await undoSteps(before, '006');
-    const { audit, clock } = await stores.open(place);
-    const forgotten = await audit.forgotten(clock.now() + 60_000);
+    await undoMigrations(before, '006');
+    const { audit, clock } = await stores.open(location);
+    const openEntries = await audit.listOpenBefore(clock.now() + 60_000);
     assert.deepEqual(
-      forgotten.map(({ entry_id: id }) => id),
+      openEntries.map(({ entry_id: id }) => id),
       [entryId],
     );
   });

@@ -31,11 +31,11 @@ describe('a restart of PostgreSQL', () => {
   afterEach(() => service.stop());
 
   /** Starts clients that read continuously. The returned function stops them and returns one response per status. */
-  const readAllTheTime = () => {
+  const readContinuously = () => {
     const seen = new Map<number, string>();
-    let isOver = false;
+    let isStopped = false;
     const clients = [0, 1, 0, 1].map(async (process) => {
-      while (!isOver) {
+      while (!isStopped) {
         const { status, text } = await service.request(
           'mira',
           'GET',
@@ -47,7 +47,7 @@ describe('a restart of PostgreSQL', () => {
       }
     });
     return async () => {
-      isOver = true;
+      isStopped = true;
       await Promise.all(clients);
       return seen;
     };
@@ -55,7 +55,7 @@ describe('a restart of PostgreSQL', () => {
 
   for (const how of ['fast', 'immediate'] as const)
     it(`(${how}) returns 503 until it recovers, and logs the outage once`, async () => {
-      const end = readAllTheTime();
+      const end = readContinuously();
       await postgres.down(how);
       const rejected = await service.request('mira', 'PATCH', '/intent/settings', {
         intent_deletion_request_ttl_days: 8,

@@ -5,7 +5,7 @@ import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
-import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
+import { issuersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { firstStep, request } from './support/deletionRecords.ts';
@@ -20,10 +20,10 @@ function secretOf({ opened }: WriteServer): string {
 describeOnEngines('identity', (stores) => {
   const servers: WriteServer[] = [];
   const start = async (
-    place: Awaited<ReturnType<typeof stores.next>>,
+    location: Awaited<ReturnType<typeof stores.next>>,
     change: Parameters<typeof startWriteServer>[2] = {},
   ): Promise<WriteServer> => {
-    const server = await startWriteServer(place, stores.clock, change);
+    const server = await startWriteServer(location, stores.clock, change);
     servers.push(server);
     return server;
   };
@@ -85,15 +85,15 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('is valid from creation until revocation, across all processes', async () => {
-    const place = await stores.next();
-    const [one, two] = [await start(place), await start(place)];
-    const made = await one.ask(miraKey, 'POST', '/auth/keys', {
+    const location = await stores.next();
+    const [one, two] = [await start(location), await start(location)];
+    const created = await one.ask(miraKey, 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'intent_create_vm'],
       label: 'laptop',
     });
-    assert.equal(made.status, 201);
-    const { raw_key: key, id } = made.body as { raw_key: string; id: string };
+    assert.equal(created.status, 201);
+    const { raw_key: key, id } = created.body as { raw_key: string; id: string };
     for (const { ask } of [one, two]) assert.equal((await ask(key, 'GET', '/me')).body.actor, 'anna');
     const listed = await one.ask(miraKey, 'GET', '/auth/keys');
     assert.equal(listed.text.includes(key), false);
@@ -115,13 +115,13 @@ describeOnEngines('identity', (stores) => {
 
   it('records who issued or last rotated a key', async () => {
     const { ask, opened } = await start(await stores.next());
-    const made = await ask(miraKey, 'POST', '/auth/keys', { actor: 'anna', permissions: ['view'] });
-    const { raw_key: first, id } = made.body as { raw_key: string; id: string };
+    const created = await ask(miraKey, 'POST', '/auth/keys', { actor: 'anna', permissions: ['view'] });
+    const { raw_key: first, id } = created.body as { raw_key: string; id: string };
     const ring = opened.writeSide?.ring;
-    assert.equal((await ring?.verify(first, true))?.madeBy, 'mira');
+    assert.equal((await ring?.verify(first, true))?.issuedBy, 'mira');
     const rotated = await ask(tomKey, 'POST', `/auth/keys/${id}/rotate`);
     assert.equal(rotated.body.rotated_by, 'tom');
-    assert.equal((await ring?.verify(rotated.body.raw_key as string, true))?.madeBy, 'tom');
+    assert.equal((await ring?.verify(rotated.body.raw_key as string, true))?.issuedBy, 'tom');
   });
 
   it('traces issuers through self-rotation and a clock that was set back', async () => {
@@ -138,17 +138,17 @@ describeOnEngines('identity', (stores) => {
     stores.clock.set(-3_600_000);
     const bob = await make('bob', 'zed');
     stores.clock.set(3_600_000);
-    assert.deepEqual(makersOf(bob, await keys.list()), ['zed', 'max']);
+    assert.deepEqual(issuersOf(bob, await keys.list()), ['zed', 'max']);
   });
 
   it('expires with its key', async () => {
     const { ask } = await start(await stores.next());
-    const made = await ask(miraKey, 'POST', '/auth/keys', {
+    const created = await ask(miraKey, 'POST', '/auth/keys', {
       actor: 'guest',
       permissions: ['view'],
       expires_in_days: 1,
     });
-    const key = made.body.raw_key as string;
+    const key = created.body.raw_key as string;
     assert.equal((await ask(key, 'GET', '/me')).status, 200);
     stores.clock.sleep(24 * 3600_000);
     assert.equal((await ask(key, 'GET', '/me')).status, 401);
@@ -172,14 +172,14 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('is bootstrapped only once under concurrent attempts', async () => {
-    const place = await stores.next();
-    const both = [await start(place, { apiKeys: [] }), await start(place, { apiKeys: [] })];
+    const location = await stores.next();
+    const both = [await start(location, { apiKeys: [] }), await start(location, { apiKeys: [] })];
     const [one] = both;
     assert.deepEqual((await one!.ask(null, 'GET', '/auth/bootstrap-status')).body, {
       needs_bootstrap: true,
       has_db_keys: false,
     });
-    const tries = await Promise.all(
+    const attempts = await Promise.all(
       Array.from({ length: 6 }, (_, index) =>
         both[index % 2]!.ask(null, 'POST', '/auth/register-key', {
           bootstrap_secret: secretOf(both[index % 2]!),
@@ -188,8 +188,8 @@ describeOnEngines('identity', (stores) => {
         }),
       ),
     );
-    const won = tries.findIndex(({ status }) => status === 201);
-    assert.deepEqual(tries.map(({ status }) => status).sort(), [201, 409, 409, 409, 409, 409]);
+    const won = attempts.findIndex(({ status }) => status === 201);
+    assert.deepEqual(attempts.map(({ status }) => status).sort(), [201, 409, 409, 409, 409, 409]);
     const key = `a-key-that-somebody-chose-number-${won}`;
     const me = await one!.ask(key, 'GET', '/me');
     assert.deepEqual(me.body.permissions, ['view', 'admin']);
@@ -222,12 +222,12 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('removes the bootstrap secret once the command line has created the first key', async () => {
-    const place = await stores.next();
-    const { writeSide } = (await start(place, { apiKeys: [] })).opened;
+    const location = await stores.next();
+    const { writeSide } = (await start(location, { apiKeys: [] })).opened;
     const file = writeSide?.firstKey?.file ?? '';
     assert.ok(existsSync(file));
     const command = readKeysCommand(['bootstrap', '--config', 'unused', '--actor', 'mira']);
-    await command?.run(await stores.open(place), stores.clock.now(), assert.fail);
+    await command?.run(await stores.open(location), stores.clock.now(), assert.fail);
     await writeSide?.ring.refresh();
     assert.ok(!existsSync(path.dirname(file)));
   });

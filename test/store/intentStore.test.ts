@@ -6,7 +6,7 @@ import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
-import { undoSteps } from './support/undoSteps.ts';
+import { undoMigrations } from './support/undoSteps.ts';
 
 const day = 24 * 3600_000;
 
@@ -55,8 +55,8 @@ const item: RunItemRecord = {
 };
 
 /** Returns the first run of a store as the repository reads it. */
-function stored(made: RunRecord, only: RunItemRecord): object {
-  return { run: { ...made, id: 1, version: 0 }, items: [only] };
+function stored(created: RunRecord, only: RunItemRecord): object {
+  return { run: { ...created, id: 1, version: 0 }, items: [only] };
 }
 
 /** Identifies the run under a lease owner. */
@@ -67,8 +67,8 @@ const done = { name: 'done', data_json: '{}' } as const;
 
 describeOnEngines('the plan, run and approval repositories', (stores) => {
   it('return records as they were written', async () => {
-    const place = await stores.next();
-    const { plans, runs, deletions } = await stores.open(place);
+    const location = await stores.next();
+    const { plans, runs, deletions } = await stores.open(location);
     const plan = {
       plan_hash: 'h',
       diffs_hash: 'd',
@@ -81,7 +81,7 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     await plans.save(plan);
     await runs.create(run(), [item], planned);
     const filed = await deletions.create(request(), firstStep);
-    const again = await stores.open(place);
+    const again = await stores.open(location);
     assert.deepEqual(await again.plans.find('h'), plan);
     assert.deepEqual(await again.runs.find('r-1'), stored(run(), item));
     assert.deepEqual(await again.deletions.find(filed!.id), filed);
@@ -117,11 +117,11 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   });
 
   it('keep runs through the migration that added journal entries', async () => {
-    const place = await stores.next();
-    const before = await stores.open(place);
+    const location = await stores.next();
+    const before = await stores.open(location);
     await before.runs.create(run(), [item], planned);
-    await undoSteps(before, '004');
-    const after = await stores.open(place);
+    await undoMigrations(before, '004');
+    const after = await stores.open(location);
     const without = { audit_entry_id: null };
     assert.deepEqual(await after.runs.find('r-1'), stored(run(without), { ...item, ...without }));
   });
@@ -152,19 +152,19 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   });
 
   it('create a run once under concurrent attempts', async () => {
-    const place = await stores.next();
-    const processes = [await stores.open(place), await stores.open(place)];
-    const made = await Promise.all(
+    const location = await stores.next();
+    const processes = [await stores.open(location), await stores.open(location)];
+    const created = await Promise.all(
       Array.from({ length: 10 }, (_, index) => processes[index % 2]!.runs.create(run(), [item], planned)),
     );
-    assert.equal(made.filter(Boolean).length, 1);
+    assert.equal(created.filter(Boolean).length, 1);
     assert.equal((await processes[0]!.runs.find('r-1'))?.items.length, 1);
   });
 
   it('let only the owner write to a run, and one process take it over after the lease expires', async () => {
-    const place = await stores.next();
-    const one = await stores.open(place);
-    const two = await stores.open(place);
+    const location = await stores.next();
+    const one = await stores.open(location);
+    const two = await stores.open(location);
     await one.runs.create(run(), [item], planned);
     const event = { name: 'apply_progress' as const, data_json: '{}' };
     const running = { ...item, status: 'running' as const };
@@ -172,10 +172,10 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     assert.equal(await one.runs.saveItem(owned('one'), running, event), true);
     assert.equal(await one.runs.change(owned('one'), { lease_expires_at_ms: 6_000 }), true);
     assert.deepEqual(await two.runs.abandoned(5_999), []);
-    assert.equal(await two.runs.takeOver('r-1', 'two', 5_999, 9_000), false);
+    assert.equal(await two.runs.activate('r-1', 'two', 5_999, 9_000), false);
     assert.deepEqual(await two.runs.abandoned(6_000), ['r-1']);
     const taken = await Promise.all(
-      ['two', 'three', 'four'].map((owner) => two.runs.takeOver('r-1', owner, 6_000, 9_000)),
+      ['two', 'three', 'four'].map((owner) => two.runs.activate('r-1', owner, 6_000, 9_000)),
     );
     assert.equal(taken.filter(Boolean).length, 1);
     assert.equal(await one.runs.saveItem(owned('one'), running, event), false);
@@ -202,8 +202,8 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   });
 
   it("number a run's events consecutively across processes", async () => {
-    const place = await stores.next();
-    const processes = [await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const processes = [await stores.open(location), await stores.open(location)];
     await processes[0]!.runs.create(run(), [item], planned);
     const saved = await Promise.all(
       Array.from({ length: 12 }, (_, index) =>
@@ -248,8 +248,8 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   });
 
   it('allow at most one open deletion request per guest', async () => {
-    const place = await stores.next();
-    const processes = [await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const processes = [await stores.open(location), await stores.open(location)];
     const filed = await Promise.all(
       Array.from({ length: 10 }, (_, index) => processes[index % 2]!.deletions.create(request(), firstStep)),
     );
@@ -265,8 +265,8 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
   });
 
   it('let exactly one process claim a deletion request', async () => {
-    const place = await stores.next();
-    const processes = [await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const processes = [await stores.open(location), await stores.open(location)];
     const seen = (await processes[0]!.deletions.create(request({ state: 'approved' }), firstStep))!;
     const taken = await Promise.all(
       Array.from({ length: 20 }, (_, index) =>

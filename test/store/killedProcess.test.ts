@@ -101,7 +101,7 @@ describe('an aggregator that is killed', () => {
   };
 
   /** Expires the leases of other processes, so that the test's aggregator recovers their work. */
-  const takeUp = async (): Promise<void> => {
+  const recover = async (): Promise<void> => {
     const { store, intent } = service.opened[0]!.writeSide!;
     await store.db
       .updateTable('deletion_requests')
@@ -122,11 +122,11 @@ describe('an aggregator that is killed', () => {
     it(`during the request ${what} destroys the guest at most once and records the outcome`, async () => {
       // The task outlives the process that started it.
       await service.admin('/tasks/fault', { kind: 'slow', type: 'qmdestroy', factor: 100 });
-      const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
+      const created = await service.request('mira', 'POST', '/intent/deletion-requests', {
         ...target,
         cluster: 'lab',
       });
-      const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
+      const route = `/intent/deletion-requests/${Number(created.body.id)}`;
       await service.request('tom', 'POST', `${route}/approve`, target);
       const { url, child } = await startProcess();
       const killed = killAt(child, begin, nth);
@@ -134,7 +134,7 @@ describe('an aggregator that is killed', () => {
       await killed;
       const ended = await eventually(
         async () => {
-          await takeUp();
+          await recover();
           return (await service.request('tom', 'GET', route)).body as unknown as DeletionRequest;
         },
         // An approved request whose execution was requested continues automatically.

@@ -10,40 +10,40 @@ import { describeOnEngines } from './support/engines.ts';
 import { startWriteServer } from './support/writeServer.ts';
 
 describeOnEngines('a missing store', (stores) => {
-  const warningsOf = async (place: ResolvedStore): Promise<string[]> => {
+  const warningsOf = async (location: ResolvedStore): Promise<string[]> => {
     const warnings: string[] = [];
     const logger = {
       ...nullLogger,
       warn: (message: string, data?: object) => void warnings.push(`${message} ${JSON.stringify(data)}`),
     };
-    await (await openStore(place, { clock: stores.clock, logger, secrets: [] })).close();
+    await (await openStore(location, { clock: stores.clock, logger, secrets: [] })).close();
     return warnings;
   };
 
   it('is created with one warning', async () => {
-    const place = await stores.next();
-    const [warning, ...others] = await warningsOf(place);
+    const location = await stores.next();
+    const [warning, ...others] = await warningsOf(location);
     assert.match(warning ?? '', messagePattern(storeMessages.logCreated));
-    assert.ok(place.kind === 'postgres' || warning?.includes(place.file));
-    assert.deepEqual([others, await warningsOf(place)], [[], []]);
+    assert.ok(location.kind === 'postgres' || warning?.includes(location.file));
+    assert.deepEqual([others, await warningsOf(location)], [[], []]);
   });
 
   it('is not created if mustExist is set', async () => {
-    const place = await stores.next();
-    await assert.rejects(warningsOf({ ...place, mustExist: true }), messagePattern(storeMessages.missing));
-    assert.ok(place.kind === 'postgres' || !existsSync(place.file));
-    await warningsOf(place);
-    assert.deepEqual(await warningsOf({ ...place, mustExist: true }), []);
+    const location = await stores.next();
+    await assert.rejects(warningsOf({ ...location, mustExist: true }), messagePattern(storeMessages.missing));
+    assert.ok(location.kind === 'postgres' || !existsSync(location.file));
+    await warningsOf(location);
+    assert.deepEqual(await warningsOf({ ...location, mustExist: true }), []);
   });
 
   it('has the bootstrap secret next to it with SQLite', async () => {
-    const place = await stores.next();
-    const server = await startWriteServer(place, stores.clock, { apiKeys: [] });
+    const location = await stores.next();
+    const server = await startWriteServer(location, stores.clock, { apiKeys: [] });
     const file = server.opened.writeSide?.firstKey?.file ?? '';
     assert.ok(existsSync(file));
-    if (place.kind === 'sqlite') assert.equal(path.dirname(path.dirname(file)), path.dirname(place.file));
+    if (location.kind === 'sqlite') assert.equal(path.dirname(path.dirname(file)), path.dirname(location.file));
     await server.opened.dispose();
     assert.ok(!existsSync(file));
-    if (place.kind === 'sqlite') rmSync(path.dirname(place.file), { recursive: true });
+    if (location.kind === 'sqlite') rmSync(path.dirname(location.file), { recursive: true });
   });
 });

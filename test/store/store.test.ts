@@ -12,26 +12,26 @@ import { describeOnEngines } from './support/engines.ts';
 
 describeOnEngines('store', (stores) => {
   it('keeps its data when it is reopened', async () => {
-    const place = await stores.next();
-    const first = await stores.open(place);
+    const location = await stores.next();
+    const first = await stores.open(location);
     await first.settings.change({ intent_deletion_request_ttl_days: 3 }, { actor: 'anna', keyId: null });
-    const second = await stores.open(place);
+    const second = await stores.open(location);
     assert.equal((await second.settings.read()).intent_deletion_request_ttl_days, 3);
     assert.equal((await second.audit.verify()).rows, 2);
     assert.notEqual(first.processId, second.processId);
   });
 
   it('can be opened by several processes at once while it is still empty', async () => {
-    const place = await stores.next();
-    const opened = await Promise.all([1, 2, 3, 4].map(() => stores.open(place)));
+    const location = await stores.next();
+    const opened = await Promise.all([1, 2, 3, 4].map(() => stores.open(location)));
     for (const { settings } of opened) assert.equal((await settings.read()).netbox_to_proxmox_enabled, false);
   });
 
   it('rejects the schema of a newer version', async () => {
-    const place = await stores.next();
-    const { db } = await stores.open(place);
+    const location = await stores.next();
+    const { db } = await stores.open(location);
     await sql`insert into kysely_migration (name, timestamp) values ('999Later', '2030-01-01')`.execute(db);
-    await assert.rejects(stores.open(place), messagePattern(storeMessages.newerVersion));
+    await assert.rejects(stores.open(location), messagePattern(storeMessages.newerVersion));
   });
 
   it('returns numbers as numbers', async () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import type { StateChange, SeenTask } from '../../src/aggregator/history/historyStore.ts';
+import type { StateChange, ClusterTask } from '../../src/aggregator/history/historyStore.ts';
 import { buildLostNode, buildNode } from '../support/fleetBuilders.ts';
 import { brief, fleetWith, RecordedFleet } from '../unit/aggregator/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const baseMs = Date.UTC(2026, 0, 1);
 
-function move(lane: string, state: string, atMs: number, over: Partial<StateChange> = {}): StateChange {
+function change(lane: string, state: string, atMs: number, over: Partial<StateChange> = {}): StateChange {
   return {
     subject: lane,
     kind: 'node',
@@ -22,7 +22,7 @@ function move(lane: string, state: string, atMs: number, over: Partial<StateChan
   };
 }
 
-function task(number: number, over: Partial<SeenTask> = {}): SeenTask {
+function task(number: number, over: Partial<ClusterTask> = {}): ClusterTask {
   return {
     upid: `UPID:pve1:0000000${number}:00000000:00000000:qmstart:10${number}:root@pam:`,
     type: 'qmstart',
@@ -36,17 +36,17 @@ function task(number: number, over: Partial<SeenTask> = {}): SeenTask {
   };
 }
 
-const withPve3 = (isThere: boolean) =>
+const withPve3 = (isOnline: boolean) =>
   fleetWith({
     nodes: ['pve1', 'pve2']
       .map((name) => buildNode(name))
-      .concat(isThere ? buildNode('pve3') : buildLostNode('pve3', 0)),
+      .concat(isOnline ? buildNode('pve3') : buildLostNode('pve3', 0)),
   });
 
 describeOnEngines('timeline', (stores) => {
   it('keeps events and last states when it is reopened', async () => {
-    const place = await stores.next();
-    const first = await stores.open(place);
+    const location = await stores.next();
+    const first = await stores.open(location);
     const fleet = new RecordedFleet(first.history, stores.clock);
     await fleet.see(withPve3(true));
     await fleet.see(withPve3(false));
@@ -54,7 +54,7 @@ describeOnEngines('timeline', (stores) => {
     const reported = await fleet.reported();
     assert.deepEqual(reported, ['node node:pve3 online@pve3>offline@pve3']);
 
-    const second = await stores.open(place);
+    const second = await stores.open(location);
     const again = new RecordedFleet(second.history, stores.clock);
     await again.see(withPve3(false));
     assert.deepEqual(await again.reported(), reported);
@@ -65,15 +65,15 @@ describeOnEngines('timeline', (stores) => {
   });
 
   it('writes a change once when several aggregators observe it', async () => {
-    const place = await stores.next();
-    const opened = [await stores.open(place), await stores.open(place), await stores.open(place)];
+    const location = await stores.next();
+    const opened = [await stores.open(location), await stores.open(location), await stores.open(location)];
     const lanes = Array.from({ length: 40 }, (_, index) => `node:n${index}`);
     await Promise.all(
       opened.map(({ history }, index) =>
         history.apply(
           'prod',
           (index === 1 ? [...lanes].reverse() : lanes).map((lane) =>
-            move(lane, 'online', baseMs, { isSilent: true }),
+            change(lane, 'online', baseMs, { isSilent: true }),
           ),
         ),
       ),
@@ -84,7 +84,7 @@ describeOnEngines('timeline', (stores) => {
         opened.map(({ history }) =>
           history.apply(
             'prod',
-            lanes.map((lane) => move(lane, state, atMs)),
+            lanes.map((lane) => change(lane, state, atMs)),
           ),
         ),
       );
@@ -96,12 +96,12 @@ describeOnEngines('timeline', (stores) => {
 
   it('skips an older observation and returns the stored state', async () => {
     const { history } = await stores.fresh();
-    await history.apply('prod', [move('quorum', 'quorate', baseMs, { isSilent: true })]);
+    await history.apply('prod', [change('quorum', 'quorate', baseMs, { isSilent: true })]);
     await history.apply('prod', [
-      move('quorum', 'notQuorate', baseMs + 10),
-      move('quorum', 'quorate', baseMs + 20),
+      change('quorum', 'notQuorate', baseMs + 10),
+      change('quorum', 'quorate', baseMs + 20),
     ]);
-    const [lane] = await history.apply('prod', [move('quorum', 'notQuorate', baseMs + 15)]);
+    const [lane] = await history.apply('prod', [change('quorum', 'notQuorate', baseMs + 15)]);
     assert.deepEqual([lane?.state, lane?.atMs], ['quorate', baseMs + 20]);
     assert.deepEqual((await history.page({}, null, 10)).events.map(brief), [
       'node quorum notQuorate>quorate',
@@ -116,7 +116,7 @@ describeOnEngines('timeline', (stores) => {
         cluster,
         Array.from({ length: 25 }, (_, index) =>
           // Five events share each timestamp, so a page can end among them.
-          move(`vm:${100 + index}`, 'started', baseMs + Math.floor(index / 5), {
+          change(`vm:${100 + index}`, 'started', baseMs + Math.floor(index / 5), {
             kind: index % 2 === 0 ? 'service' : 'guest',
             vmid: 100 + index,
             node: index < 10 ? 'pve1' : 'pve2',
@@ -165,11 +165,11 @@ describeOnEngines('timeline', (stores) => {
   it('prunes by age and count, and reports since when it is complete', async () => {
     const { history } = await stores.fresh();
     await history.apply('prod', [
-      move('began', 'read', baseMs, { isSilent: true }),
+      change('began', 'read', baseMs, { isSilent: true }),
       ...Array.from({ length: 20 }, (_, index) =>
-        move('node:pve1', index % 2 === 0 ? 'offline' : 'online', baseMs + index),
+        change('node:pve1', index % 2 === 0 ? 'offline' : 'online', baseMs + index),
       ),
-      move('node:pve2', 'removed', baseMs + 1),
+      change('node:pve2', 'removed', baseMs + 1),
     ]);
     await history.prune(baseMs + 5, 1_000);
     assert.equal((await history.page({}, null, 100)).events.length, 15);
@@ -189,10 +189,10 @@ describeOnEngines('timeline', (stores) => {
 
   it('stores the baseline of a large cluster in one call', async () => {
     const { history } = await stores.fresh();
-    const moves = Array.from({ length: 5_000 }, (_, index) =>
-      move(`vm:${100 + index}`, 'started', baseMs, { isSilent: true }),
+    const changes = Array.from({ length: 5_000 }, (_, index) =>
+      change(`vm:${100 + index}`, 'started', baseMs, { isSilent: true }),
     );
-    await history.apply('prod', moves);
+    await history.apply('prod', changes);
     assert.equal((await history.lastStates('prod')).length, 5_000);
     assert.equal((await history.page({}, null, 10)).events.length, 0);
   });

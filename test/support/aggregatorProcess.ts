@@ -25,6 +25,6 @@ const { app } = await openAggregator({
   logger: nullLogger,
   random: Math.random,
   allowedHosts: loopbackHosts,
-  taskPauseMs: 20 * times,
+  taskPollIntervalMs: 20 * times,
 });
 process.stdout.write(`${await app.listen({ host: '127.0.0.1', port: 0 })}\n`);

@@ -7,7 +7,7 @@ import type { Dialect } from '../database/dialect.ts';
 import { pick, seconds } from '../database/rowOnWire.ts';
 import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
-import { AuditUnavailable } from './auditUnavailable.ts';
+import { AuditUnavailableError } from './auditUnavailable.ts';
 import { chainStart, hashOf } from './chain.ts';
 import { ChangeRejectedError } from './refusedChange.ts';
 import { scrub, scrubText } from './scrub.ts';
@@ -94,14 +94,14 @@ export class AuditJournal {
    * @throws AuditUnavailableError if the row cannot be written.
    */
   async complete(entryId: string, completion: AuditCompletion): Promise<void> {
-    await this.#writing(async (db) => {
-      const begun = await db
+    await this.#transact(async (db) => {
+      const beginRow = await db
         .selectFrom('audit')
         .selectAll()
         .where('entry_id', '=', entryId)
         .where('phase', '=', 'begin')
         .executeTakeFirst();
-      if (begun !== undefined) await this.#append(db, begun, { ...completion, phase: 'end' });
+      if (beginRow !== undefined) await this.#append(db, beginRow, { ...completion, phase: 'end' });
     });
   }
 
@@ -129,7 +129,7 @@ export class AuditJournal {
   }
 
   /** Returns the entries that were begun before this time and never completed, oldest first. */
-  forgotten(beforeMs: number): Promise<AuditRow[]> {
+  listOpenBefore(beforeMs: number): Promise<AuditRow[]> {
     const open = this.#matching({ result: 'open' }).selectAll('a');
     return open.where('a.at_ms', '<', beforeMs).orderBy('a.seq').execute();
   }
@@ -163,11 +163,11 @@ export class AuditJournal {
     const page = rows.slice(0, limit);
     return {
       entries: page.map((row): AuditEntry => {
-        const own: unknown = JSON.parse(row.details_json);
+        const stored: unknown = JSON.parse(row.details_json);
         const isEvent = row.phase === 'event';
         const { details, outcome } = isEvent
-          ? (own as Pick<AuditEntry, 'details' | 'outcome'>)
-          : { details: own, outcome: row.end_json === null ? null : (JSON.parse(row.end_json) as unknown) };
+          ? (stored as Pick<AuditEntry, 'details' | 'outcome'>)
+          : { details: stored, outcome: row.end_json === null ? null : (JSON.parse(row.end_json) as unknown) };
         return {
           ...pick(row, 'seq', 'entry_id', 'actor', 'key_id', 'action', 'target', 'cluster', 'hash'),
           ...{ details, outcome },
@@ -218,10 +218,10 @@ export class AuditJournal {
   }
 
   /** Selects the rows of the entries that match a filter, including their end rows. */
-  #matching({ result, from, to, ...named }: AuditFilter) {
+  #matching({ result, from, to, ...filters }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
-      const expected = named[column];
+      const expected = filters[column];
       if (expected !== undefined) select = select.where(`a.${column}`, '=', expected);
     }
     if (from !== undefined) select = select.where('a.at_ms', '>=', Math.floor(from * 1000));
@@ -247,16 +247,16 @@ export class AuditJournal {
       target: this.#toText(target),
       cluster: cluster ?? null,
     };
-    await this.#writing((db) => this.#append(db, head, content));
+    await this.#transact((db) => this.#append(db, head, content));
     return head.entry_id;
   }
 
-  async #writing(write: (db: Kysely<StoreSchema>) => Promise<void>): Promise<void> {
+  async #transact(write: (db: Kysely<StoreSchema>) => Promise<void>): Promise<void> {
     const { db } = this.#options;
     try {
       await (db.isTransaction ? write(db) : db.transaction().execute(write));
     } catch (error) {
-      throw new AuditUnavailable('could not write to the audit journal', error);
+      throw new AuditUnavailableError('could not write to the audit journal', error);
     }
   }
 

@@ -1,5 +1,5 @@
 /** The audit journal could not be written. If this happens before an action, the action is not performed. */
-export class AuditUnavailable extends Error {
+export class AuditUnavailableError extends Error {
   constructor(message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
   }

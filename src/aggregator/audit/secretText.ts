@@ -18,11 +18,11 @@ const value = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y
 
 /** Parts of a PEM delimiter, plain or URL-encoded. */
 const dashes = '(?:-|%2D){5}';
-const blank = '(?:[ +]|%20)';
+const space = '(?:[ +]|%20)';
 const keyDelimiter = (position: string): string =>
-  `${dashes}${position}${blank}(?:[A-Z0-9]+${blank})*PRIVATE${blank}KEY${dashes}`;
+  `${dashes}${position}${space}(?:[A-Z0-9]+${space})*PRIVATE${space}KEY${dashes}`;
 
-const secretForms: readonly RegExp[] = [
+const secretPatterns: readonly RegExp[] = [
   // A truncated key block is masked to the end of the text.
   new RegExp(String.raw`${keyDelimiter('BEGIN')}[\s\S]*?(?:${keyDelimiter('END')}|$)`, 'gi'),
   /\bpbx_[a-z0-9]{12}_[\w-]{10,}/g,
@@ -31,23 +31,23 @@ const secretForms: readonly RegExp[] = [
 ];
 
 /** Masks secrets that are recognizable by format: private keys, API keys, tokens and password hashes. */
-export function withoutForms(text: string): string {
-  return secretForms.reduce((result, pattern) => result.replace(pattern, scrubbed), text);
+export function maskSecretPatterns(text: string): string {
+  return secretPatterns.reduce((result, pattern) => result.replace(pattern, scrubbed), text);
 }
 
 /** Masks the value of each secret name, including an indented block below it. */
-export function withoutAssigned(text: string): string {
+export function maskSecretAssignments(text: string): string {
   const lines = text.split('\n');
   const output: string[] = [];
-  let hiddenBelow: number | null = null;
+  let maskedIndent: number | null = null;
   for (const line of lines) {
     const indent = line.length - line.trimStart().length;
     // More deeply indented lines belong to the key above: a text block, list or mapping.
-    if (hiddenBelow !== null && (line.trim() === '' || indent > hiddenBelow)) continue;
+    if (maskedIndent !== null && (line.trim() === '' || indent > maskedIndent)) continue;
     const [head, lead = '', name = ''] = (lines.length === 1 ? null : yamlKey.exec(line)) ?? [];
-    const hides = head !== undefined && isSecret(name);
-    hiddenBelow = hides ? lead.length : null;
-    output.push(hides ? `${head.trimEnd()} ${scrubbed}` : line);
+    const isSecretKey = head !== undefined && isSecret(name);
+    maskedIndent = isSecretKey ? lead.length : null;
+    output.push(isSecretKey ? `${head.trimEnd()} ${scrubbed}` : line);
   }
   return replaceValues(output.join('\n'), ({ name }) => (isSecret(name) ? value : null), scrubbed);
 }

@@ -85,7 +85,7 @@ export class CleanupScheduler implements Disposable {
     );
     await this.#each(
       'incomplete audit log entries',
-      () => journal.forgotten(clock.now() - forgottenAfterMs),
+      () => journal.listOpenBefore(clock.now() - forgottenAfterMs),
       ({ entry_id: id }) => `entry ${id}`,
       (entry) => this.#endForgotten(entry),
     );

@@ -6,7 +6,7 @@ import {
   permissions,
 } from '../../contract/intent/permissions.ts';
 import { serverActorSuffix } from '../changes/intentActor.ts';
-import { isUsable, type KeyChanger, type StoredKey } from '../identity/keyRepository.ts';
+import { isUsable, type AuditActor, type StoredKey } from '../identity/keyRepository.ts';
 import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
@@ -67,7 +67,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
 }
 
 function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
-  const by: KeyChanger = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
+  const by: AuditActor = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
   const id = (): string => {
     if (values.id === undefined) throw new UsageError(cliMessages.idRequired());
     return values.id;

@@ -2,17 +2,17 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterList, ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
-import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
-import { counterparts, otherModelBesideMs, VerifiedReader } from './verifiedReader.ts';
+import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
+import { counterparts, extendedAbsenceTtlMs, VerifiedReader } from './verifiedReader.ts';
 
 /** The polling schedule of the cluster. */
 export interface PollSchedule {
   /** The interval between two rounds. */
   readonly intervalMs: () => number;
   /** The maximum age that a round's results reach before the next round replaces them. */
-  readonly goodForMs: () => number;
+  readonly maxAgeMs: () => number;
   /** Whether the cluster is currently being polled. */
-  readonly isOn: () => boolean;
+  readonly isPolling: () => boolean;
 }
 
 /** How long a list is cached and prefetched after it was last requested. */
@@ -22,24 +22,24 @@ const retentionMs = 60_000;
  * The maximum age of a cached response, regardless of the poll interval. These responses do not state their age, and
  * Proxmox itself reports guests up to ten seconds late.
  */
-const oldestMs = 10_000;
+const maxCacheAgeMs = 10_000;
 
 /**
  * Cached responses are not used while a request has been in flight for this long and for a multiple of its typical
  * duration.
  */
 const stalledAfterMs = 400;
-const usualTimes = 4;
+const stalledFactor = 4;
 
 /** A recently requested list. */
 interface CacheEntry {
   readonly list: ClusterList;
   /** On the monotonic clock. */
   untilMs: number;
-  answer: Answer | null;
+  cached: CachedResult | null;
 }
 
-interface Answer {
+interface CachedResult {
   readonly result: Exclude<ListResult, { state: 'failed' }>;
   /** On the monotonic clock. */
   readonly sentAtMs: number;
@@ -54,17 +54,17 @@ export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
   readonly #verified: VerifiedReader;
   readonly #clock: Clock;
-  readonly #rounds: PollSchedule;
+  readonly #schedule: PollSchedule;
   readonly #entries = new Map<PveListName, CacheEntry>();
-  #next: Disposable | null = null;
+  #prefetchTimer: Disposable | null = null;
   #isDisposed = false;
 
-  constructor(reader: PveClusterReader, clock: Clock, rounds: PollSchedule) {
+  constructor(reader: PveClusterReader, clock: Clock, schedule: PollSchedule) {
     this.#reader = reader;
     this.#verified = new VerifiedReader(reader, clock);
     this.#clock = clock;
-    this.#rounds = rounds;
-    reader.onDidRead((event) => this.#note(event));
+    this.#schedule = schedule;
+    reader.onDidRead((event) => this.#recordResult(event));
   }
 
   get key(): string {
@@ -83,99 +83,99 @@ export class CachedReader implements ClusterReader, Disposable {
   timing(list: ClusterList): ListTiming {
     const timing = this.#reader.timing(list);
     const other = counterparts[list];
-    const wasRequested = timing.usualMs !== null || timing.underWayMs !== null;
+    const wasRequested = timing.typicalMs !== null || timing.inFlightMs !== null;
     return wasRequested || other === undefined ? timing : this.#reader.timing(other);
   }
 
-  async read<List extends ClusterList>(list: List, isAnew = false): Promise<ListResult<List>> {
+  async read<List extends ClusterList>(list: List, bypassCache = false): Promise<ListResult<List>> {
     const entry = this.#touch(list);
-    const { answer } = entry;
+    const { cached } = entry;
     // The cast is safe because entries are keyed by list name.
-    if (!isAnew && answer !== null && this.#isGood(entry, answer)) return answer.result as ListResult<List>;
+    if (!bypassCache && cached !== null && this.#isValid(entry, cached)) return cached.result as ListResult<List>;
     // A request that was sent before the last write may not reflect it.
-    if (this.#isOfBefore(list)) await this.#reader.read(list);
+    if (this.#predatesLastWrite(list)) await this.#reader.read(list);
     return this.#verified.read(list);
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#next?.dispose();
+    this.#prefetchTimer?.dispose();
   }
 
   #touch(list: ClusterList): CacheEntry {
-    const entry = this.#entries.get(list) ?? { list, untilMs: 0, answer: null };
+    const entry = this.#entries.get(list) ?? { list, untilMs: 0, cached: null };
     entry.untilMs = this.#clock.monotonicMs() + retentionMs;
     this.#entries.set(list, entry);
-    this.#plan();
+    this.#schedulePrefetch();
     return entry;
   }
 
-  #note({ list, result, sentAtMs }: ListAnswer): void {
+  #recordResult({ list, result, sentAtMs }: ListReadEvent): void {
     const entry = this.#entries.get(list);
     if (entry === undefined) return;
-    const isWhole = result.state !== 'read' || result.malformed === undefined;
+    const isComplete = result.state !== 'read' || result.malformed === undefined;
     if (result.state === 'failed') this.#entries.delete(list);
-    else entry.answer = isWhole ? { result, sentAtMs, source: this.#reader.endpoints.source } : null;
+    else entry.cached = isComplete ? { result, sentAtMs, source: this.#reader.endpoints.source } : null;
   }
 
-  #isGood({ list }: CacheEntry, answer: Answer): boolean {
+  #isValid({ list }: CacheEntry, cached: CachedResult): boolean {
     const { endpoints, clusterFailure: standingFailure } = this.#reader;
     return (
       standingFailure === null &&
-      !this.#isSilent(list) &&
-      answer.source === endpoints.source &&
-      answer.sentAtMs > endpoints.changedAtMs &&
-      this.#verified.vouchesFor(answer.sentAtMs) &&
-      (this.#isFresh(answer) || this.#isStillAbsent(list, answer))
+      !this.#isStalled(list) &&
+      cached.source === endpoints.source &&
+      cached.sentAtMs > endpoints.changedAtMs &&
+      this.#verified.wasVerifiedAt(cached.sentAtMs) &&
+      (this.#isFresh(cached) || this.#isStillAbsent(list, cached))
     );
   }
 
-  #isFresh({ sentAtMs }: Answer): boolean {
-    return this.#clock.monotonicMs() - sentAtMs <= Math.min(oldestMs, this.#rounds.goodForMs());
+  #isFresh({ sentAtMs }: CachedResult): boolean {
+    return this.#clock.monotonicMs() - sentAtMs <= Math.min(maxCacheAgeMs, this.#schedule.maxAgeMs());
   }
 
   /** A cluster cannot have switched HA models while the list of its current model can still be read. */
-  #isStillAbsent(list: ClusterList, { result, sentAtMs }: Answer): boolean {
+  #isStillAbsent(list: ClusterList, { result, sentAtMs }: CachedResult): boolean {
     const other = counterparts[list];
-    const beside = other === undefined ? null : (this.#entries.get(other)?.answer ?? null);
+    const counterpart = other === undefined ? null : (this.#entries.get(other)?.cached ?? null);
     return (
       result.state !== 'read' &&
-      this.#clock.monotonicMs() - sentAtMs < otherModelBesideMs &&
-      beside?.result.state === 'read' &&
-      this.#isFresh(beside)
+      this.#clock.monotonicMs() - sentAtMs < extendedAbsenceTtlMs &&
+      counterpart?.result.state === 'read' &&
+      this.#isFresh(counterpart)
     );
   }
 
-  #isSilent(list: ClusterList): boolean {
-    const { underWayMs, usualMs } = this.#reader.timing(list);
-    return underWayMs !== null && underWayMs > Math.max(stalledAfterMs, usualTimes * (usualMs ?? 0));
+  #isStalled(list: ClusterList): boolean {
+    const { inFlightMs: underWayMs, typicalMs: usualMs } = this.#reader.timing(list);
+    return underWayMs !== null && underWayMs > Math.max(stalledAfterMs, stalledFactor * (usualMs ?? 0));
   }
 
-  #isOfBefore(list: ClusterList): boolean {
-    const { underWayMs } = this.#reader.timing(list);
+  #predatesLastWrite(list: ClusterList): boolean {
+    const { inFlightMs: underWayMs } = this.#reader.timing(list);
     return (
       underWayMs !== null && this.#clock.monotonicMs() - underWayMs <= this.#reader.endpoints.changedAtMs
     );
   }
 
-  #plan(): void {
+  #schedulePrefetch(): void {
     if (this.#isDisposed) return;
-    this.#next ??= this.#clock.setTimeout(() => this.#readAhead(), this.#rounds.intervalMs());
+    this.#prefetchTimer ??= this.#clock.setTimeout(() => this.#prefetch(), this.#schedule.intervalMs());
   }
 
-  #readAhead(): void {
-    this.#next = null;
+  #prefetch(): void {
+    this.#prefetchTimer = null;
     const nowMs = this.#clock.monotonicMs();
     for (const { list, untilMs } of this.#entries.values()) {
       if (untilMs <= nowMs) this.#entries.delete(list);
-      else if (this.#isReadAhead(list)) void this.#verified.read(list);
+      else if (this.#shouldPrefetch(list)) void this.#verified.read(list);
     }
-    if (this.#entries.size > 0) this.#plan();
+    if (this.#entries.size > 0) this.#schedulePrefetch();
   }
 
   /** Polling reads every list except the nodes. The guest list is too large to prefetch speculatively. */
-  #isReadAhead(list: ClusterList): boolean {
-    if (this.#rounds.intervalMs() > oldestMs) return false;
-    return this.#rounds.isOn() ? list === 'nodes' : list !== 'resources';
+  #shouldPrefetch(list: ClusterList): boolean {
+    if (this.#schedule.intervalMs() > maxCacheAgeMs) return false;
+    return this.#schedule.isPolling() ? list === 'nodes' : list !== 'resources';
   }
 }

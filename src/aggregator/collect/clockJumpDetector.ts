@@ -1,27 +1,27 @@
 import type { Clock } from '../../base/clock.ts';
 
 /** Smaller changes are routine clock corrections. */
-const usualMs = 1_000;
+const toleranceMs = 1_000;
 
 /** Detects when the system clock is set back. A forward jump may be a suspend, during which time did pass. */
 export class ClockJumpDetector {
   readonly #clock: Clock;
-  #aheadMs: number;
+  #offsetMs: number;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#aheadMs = this.#ahead();
+    this.#offsetMs = this.#currentOffset();
   }
 
   /** Returns how many milliseconds the clock was set back since the last check, or 0. */
   check(): number {
-    const before = this.#aheadMs;
-    this.#aheadMs = this.#ahead();
-    const backMs = before - this.#aheadMs;
-    return backMs > usualMs ? backMs : 0;
+    const before = this.#offsetMs;
+    this.#offsetMs = this.#currentOffset();
+    const backMs = before - this.#offsetMs;
+    return backMs > toleranceMs ? backMs : 0;
   }
 
-  #ahead(): number {
+  #currentOffset(): number {
     return this.#clock.now() - this.#clock.monotonicMs();
   }
 }

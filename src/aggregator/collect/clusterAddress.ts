@@ -7,9 +7,9 @@ import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { AnswerScanner, PveReader } from '../../pve/pveClient.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { collectMessages } from './collectMessages.ts';
-import { meaningOf } from './failureMeaning.ts';
+import { classifyFailure } from './failureMeaning.ts';
 import { toFleetError } from './toFleetError.ts';
-import { type ReportedAuthority, reportedAuthority, type TwinCheck } from './twinCheck.ts';
+import { type ReportedAuthority, reportedAuthority, type ClusterCaCheck } from './twinCheck.ts';
 
 /** The configuration of one cluster address. */
 export interface AddressSlot<Reader extends PveReader> {
@@ -17,12 +17,12 @@ export interface AddressSlot<Reader extends PveReader> {
   readonly url: string;
   readonly tls: ClusterEndpoint['tls'];
   /** Whether failed logins can lock the account, as they can with a password. */
-  readonly locksOut: boolean;
+  readonly canLockAccount: boolean;
   readonly reader: Reader;
 }
 
 /** The response from `/cluster/status`. */
-export interface StatusAnswer {
+export interface StatusResponse {
   readonly data: unknown;
   readonly list: PveList<'status'>;
 }
@@ -30,12 +30,12 @@ export interface StatusAnswer {
 export const statusPath = '/cluster/status';
 
 /** The backoff for probing a failing address. */
-const firstPauseMs = 10_000;
-const longestPauseMs = 60_000;
+const initialBackoffMs = 10_000;
+const maxBackoffMs = 60_000;
 
 /** Returns the backoff in milliseconds after this many consecutive failures. */
-export function pauseAfter(failures: number): number {
-  return Math.min(longestPauseMs, firstPauseMs * 2 ** Math.min(failures - 1, 10));
+export function backoffAfter(failures: number): number {
+  return Math.min(maxBackoffMs, initialBackoffMs * 2 ** Math.min(failures - 1, 10));
 }
 
 /** One address of a cluster, with its health and its view of quorum. */
@@ -49,14 +49,14 @@ export class ClusterAddress<Reader extends PveReader> {
   #failures = 0;
   /** When a failing address may be probed again, on the monotonic clock. */
   #nextProbeMs = 0;
-  #answered = false;
+  #hasResponded = false;
   /** The number of requests in flight. */
-  #underWay = 0;
+  #inFlight = 0;
   #pendingProbe: Promise<void> | null = null;
-  #foreign: HttpFailure | null = null;
+  #wrongCluster: HttpFailure | null = null;
   /** A path that fails here but works at another address. This address counts as failing until the path works again. */
-  #lacks: string | null = null;
-  readonly #twins: TwinCheck | null;
+  #failingPath: string | null = null;
+  readonly #caCheck: ClusterCaCheck | null;
   readonly #authority: ReportedAuthority;
   #localNode: string | null = null;
 
@@ -64,12 +64,12 @@ export class ClusterAddress<Reader extends PveReader> {
   constructor(
     slot: AddressSlot<Reader>,
     identity: ClusterIdentity<object>,
-    twins: TwinCheck | null,
+    caCheck: ClusterCaCheck | null,
     clock: Clock,
   ) {
     this.slot = slot;
     this.#identity = identity;
-    this.#twins = twins;
+    this.#caCheck = caCheck;
     this.#authority = reportedAuthority(slot.reader, () => this.#localNode, clock);
     this.#clock = clock;
   }
@@ -84,13 +84,13 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Set while the address leads to another cluster. Only its status is requested then, to detect a change. */
-  get foreign(): HttpFailure | null {
-    return this.#foreign;
+  get wrongClusterError(): HttpFailure | null {
+    return this.#wrongCluster;
   }
 
   /** Whether only one path fails, which makes the address usable as a last resort. */
-  get isHalfAlive(): boolean {
-    return this.#lacks !== null && this.#view?.quorate != null;
+  get isDegraded(): boolean {
+    return this.#failingPath !== null && this.#view?.quorate != null;
   }
 
   /** Whether the address may be probed. A failing address is skipped during its backoff. */
@@ -100,10 +100,10 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Sends a GET request for any path except the cluster status. */
   async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
-    if (this.#foreign !== null) throw this.#foreign;
-    const data = await this.note(path, this.slot.reader.get(path, deadlineMs, scan));
+    if (this.#wrongCluster !== null) throw this.#wrongCluster;
+    const data = await this.track(path, this.slot.reader.get(path, deadlineMs, scan));
     // A concurrent status request may have detected another cluster.
-    if (this.#foreign !== null) throw this.#foreign;
+    if (this.#wrongCluster !== null) throw this.#wrongCluster;
     return data;
   }
 
@@ -111,9 +111,9 @@ export class ClusterAddress<Reader extends PveReader> {
    * Reads the cluster status. The address fails if it reports another cluster, whose rows would be mistaken for this
    * one's, or if the response is not a Proxmox status.
    */
-  getStatus(deadlineMs?: number): Promise<StatusAnswer> {
+  getStatus(deadlineMs?: number): Promise<StatusResponse> {
     const { reader } = this.slot;
-    const request = async (): Promise<StatusAnswer> => {
+    const request = async (): Promise<StatusResponse> => {
       const data = await reader.get(statusPath, deadlineMs);
       const list = readPveList('status', data);
       if (list === null || list.parsed.rows.length === 0)
@@ -122,35 +122,35 @@ export class ClusterAddress<Reader extends PveReader> {
           reader.endpoint,
           collectMessages.malformedResponse({ path: statusPath }),
         );
-      const why = this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
-      this.#foreign = why === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, why);
-      if (this.#foreign !== null) throw this.#foreign;
+      const mismatch = this.#identity.verify(this, list.parsed) ?? (await this.#checkAuthority(list.parsed.rows));
+      this.#wrongCluster = mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
+      if (this.#wrongCluster !== null) throw this.#wrongCluster;
       return { data, list };
     };
-    return this.note(statusPath, request());
+    return this.track(statusPath, request());
   }
 
   /** Awaits a response and updates the health of the address. */
-  async note<T>(path: string, answer: Promise<T>): Promise<T> {
-    this.#underWay += 1;
+  async track<T>(path: string, response: Promise<T>): Promise<T> {
+    this.#inFlight += 1;
     try {
-      const data = await answer.finally(() => {
-        this.#underWay -= 1;
+      const data = await response.finally(() => {
+        this.#inFlight -= 1;
       });
-      this.#noteAnswer();
+      this.#recordSuccess();
       return data;
     } catch (error) {
-      const meaning = meaningOf(error, path);
-      if (meaning === 'works') this.#noteAnswer();
+      const category = classifyFailure(error, path);
+      if (category === 'works') this.#recordSuccess();
       // A failed status request always counts against the address. Other failures may be the cluster's fault.
-      else if (meaning === 'refused' || meaning === 'address' || path === statusPath)
-        this.#noteFailure(error);
+      else if (category === 'refused' || category === 'address' || path === statusPath)
+        this.#recordFailure(error);
       throw error;
     }
   }
 
   /** Whether a request for this path succeeds now. */
-  async answers(path: string): Promise<boolean> {
+  async respondsTo(path: string): Promise<boolean> {
     try {
       await this.get(path);
       return true;
@@ -168,28 +168,28 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Records a quorum state that was read from this address during a round. */
-  noteView(quorate: boolean | null, node: string | null): void {
+  recordView(quorate: boolean | null, node: string | null): void {
     this.#view = this.#viewOf(node ?? this.#view?.node ?? null, quorate, this.#error);
   }
 
   /** Records that a path failed here but works at another address. */
-  noteLack(path: string, error: unknown): void {
-    this.#lacks = path;
-    this.#noteFailure(error);
+  recordPathFailure(path: string, error: unknown): void {
+    this.#failingPath = path;
+    this.#recordFailure(error);
   }
 
   /** Records that another address responded first, unless this one has responded since. */
-  noteSilence(): void {
-    if (this.#underWay === 0) return;
+  recordTimeout(): void {
+    if (this.#inFlight === 0) return;
     const { endpoint } = this.slot.reader;
-    this.#noteFailure(new HttpFailure('timeout', endpoint, collectMessages.addressTimedOut()));
+    this.#recordFailure(new HttpFailure('timeout', endpoint, collectMessages.addressTimedOut()));
   }
 
   /** Marks this address as the active one, even if one path was failing. */
-  takeOver(): void {
-    if (this.#lacks === null) return;
-    this.#lacks = null;
-    this.#noteAnswer();
+  activate(): void {
+    if (this.#failingPath === null) return;
+    this.#failingPath = null;
+    this.#recordSuccess();
   }
 
   /** Returns the endpoint record for API responses. */
@@ -200,7 +200,7 @@ export class ClusterAddress<Reader extends PveReader> {
       endpointId,
       url,
       node: this.#view?.node ?? null,
-      state: this.#error !== null ? 'failing' : this.#answered ? healthyState : 'never',
+      state: this.#error !== null ? 'failing' : this.#hasResponded ? healthyState : 'never',
       tls,
       error: this.#error,
     };
@@ -208,14 +208,14 @@ export class ClusterAddress<Reader extends PveReader> {
 
   async #checkAuthority(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
     this.#localNode = localName(rows);
-    return (await this.#twins?.isTwin(this.#authority)) === true ? collectMessages.differentCa() : null;
+    return (await this.#caCheck?.hasDifferentCa(this.#authority)) === true ? collectMessages.differentCa() : null;
   }
 
   async #probeOnce(): Promise<void> {
     try {
       const rows = (await this.getStatus()).list.parsed.rows;
-      const lacks = this.#lacks;
-      if (lacks !== null && (await this.#answersAgain(lacks))) this.takeOver();
+      const failingPath = this.#failingPath;
+      if (failingPath !== null && (await this.#hasRecovered(failingPath))) this.activate();
       const quorate = rows.find((row) => row.type === 'cluster')?.quorate ?? null;
       this.#view = this.#viewOf(localName(rows), quorate, this.#error);
     } catch {
@@ -223,25 +223,25 @@ export class ClusterAddress<Reader extends PveReader> {
     }
   }
 
-  async #answersAgain(path: string): Promise<boolean> {
+  async #hasRecovered(path: string): Promise<boolean> {
     try {
       await this.slot.reader.get(path);
       return true;
     } catch (error) {
-      this.#noteFailure(error);
+      this.#recordFailure(error);
       return false;
     }
   }
 
-  #noteAnswer(): void {
-    this.#answered = true;
-    if (this.#lacks !== null) return;
+  #recordSuccess(): void {
+    this.#hasResponded = true;
+    if (this.#failingPath !== null) return;
     this.#error = null;
     this.#failures = 0;
     this.#nextProbeMs = 0;
   }
 
-  #noteFailure(error: unknown): void {
+  #recordFailure(error: unknown): void {
     const failure = toFleetError(error, this.#clock.now(), this.slot.reader.endpoint);
     this.#error = this.#error?.code === failure.code ? { ...failure, sinceMs: this.#error.sinceMs } : failure;
     // Discard the old view. A stale "quorate" next to a new "not quorate" would look like a split.
@@ -250,7 +250,7 @@ export class ClusterAddress<Reader extends PveReader> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#nextProbeMs) return;
     this.#failures += 1;
-    this.#nextProbeMs = nowMs + pauseAfter(this.#failures);
+    this.#nextProbeMs = nowMs + backoffAfter(this.#failures);
   }
 
   #viewOf(node: string | null, quorate: boolean | null, error: FleetError | null): QuorumView {

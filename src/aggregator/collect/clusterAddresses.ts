@@ -16,11 +16,11 @@ import { toFleetError } from './toFleetError.ts';
 export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock): Promise<ClusterAddresses> {
   let error: FleetError | null = null;
   /** Returns `undefined` on failure. The first failure of a required request is reported. */
-  const get = async (path: string, isNeeded: boolean): Promise<unknown> => {
+  const get = async (path: string, isRequired: boolean): Promise<unknown> => {
     try {
-      return await endpoints.getAside(path);
+      return await endpoints.getWithoutFailover(path);
     } catch (failure) {
-      if (isNeeded) error ??= toFleetError(failure, clock.now(), null);
+      if (isRequired) error ??= toFleetError(failure, clock.now(), null);
       return undefined;
     }
   };
@@ -40,20 +40,20 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     ),
   ]);
   const certificates = files.map(parseNodeCertificates);
-  const authority = readCertificate(certificates.find((each) => each.authority?.pem)?.authority?.pem ?? '');
+  const authority = readCertificate(certificates.find((entry) => entry.authority?.pem)?.authority?.pem ?? '');
   const joinNodes = parsePveRows(
     pveJoinNode,
     isRow(join) && Array.isArray(join.nodelist) ? join.nodelist : [],
   ).rows;
   return {
     nodes: members.map((member, index) => {
-      const known = joinNodes.find(({ name }) => name === member.name);
-      const own = certificates[index];
+      const joinInfo = joinNodes.find(({ name }) => name === member.name);
+      const certificate = certificates[index];
       return describeNode(
         member,
-        known,
-        readCertificate(own?.offered?.pem ?? ''),
-        own?.isReplaced === true,
+        joinInfo,
+        readCertificate(certificate?.offered?.pem ?? ''),
+        certificate?.isReplaced === true,
         authority,
       );
     }),
@@ -64,18 +64,18 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
 
 function describeNode(
   member: PveClusterStatusRow,
-  known: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
-  own: ReadCertificate | null,
+  joinInfo: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
+  certificate: ReadCertificate | null,
   isReplaced: boolean,
   authority: ReadCertificate | null,
 ): NodeAddress {
   return {
     name: member.name ?? '',
-    address: member.ip ?? known?.pve_addr ?? null,
-    names: isReplaced ? [...(own?.names ?? [])] : [],
+    address: member.ip ?? joinInfo?.pve_addr ?? null,
+    names: isReplaced ? [...(certificate?.names ?? [])] : [],
     online: member.online,
     answered: member.local === true,
-    fingerprint256: own?.facts.fingerprint256 ?? known?.pve_fp ?? null,
-    signedByCluster: own === null || authority === null ? null : own.isSignedBy(authority.pem),
+    fingerprint256: certificate?.facts.fingerprint256 ?? joinInfo?.pve_fp ?? null,
+    signedByCluster: certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),
   };
 }

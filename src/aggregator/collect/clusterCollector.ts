@@ -9,12 +9,12 @@ import {
   applyRound,
   type ClusterParts,
   emptyParts,
-  forgetManager,
-  type RoundAnswer,
+  clearManagerStatus,
+  type SectionResult,
 } from '../model/clusterParts.ts';
-import { moveBy, moveRecords, moveSections } from '../model/movedMoments.ts';
+import { shiftBy, shiftRecords, shiftSections } from '../model/movedMoments.ts';
 import { sharedStorages, withLocalResources } from '../model/tieRecords.ts';
-import { BalancedViews } from './balancedViews.ts';
+import { LoadBalancerDetector } from './balancedViews.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
@@ -25,12 +25,12 @@ import { FreshnessTracker } from './freshnessTracker.ts';
 import { GuestConfigCache } from './guestConfigCache.ts';
 import { GuestReadThrottle } from './guestPace.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
-import { MissedStarts } from './missedStarts.ts';
+import { MissedStartDetector } from './missedStarts.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
-import { headSections, RoundReads } from './roundReads.ts';
+import { quorumSections, RoundReads } from './roundReads.ts';
 import { SerialQueue } from './serialQueue.ts';
 import { toFleetError } from './toFleetError.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundEvery = 6;
@@ -77,8 +77,8 @@ export class ClusterCollector {
   readonly localResources: LocalResourceTracker;
   readonly metadata: ClusterMetadata;
   readonly freshness: FreshnessTracker;
-  readonly #missedStarts: MissedStarts;
-  readonly #loadBalancer: BalancedViews;
+  readonly #missedStarts: MissedStartDetector;
+  readonly #loadBalancer: LoadBalancerDetector;
   readonly #queue: SerialQueue;
   readonly #clock: Clock;
   readonly #clockJumps: ClockJumpDetector;
@@ -111,14 +111,14 @@ export class ClusterCollector {
     this.#events = events;
     this.#queue = new SerialQueue(queueWaitMs, clock);
     this.freshness = new FreshnessTracker(clock);
-    const get = (path: string): Promise<unknown> => reader.endpoints.getAside(path);
+    const get = (path: string): Promise<unknown> => reader.endpoints.getWithoutFailover(path);
     this.guestConfigs = new GuestConfigCache({ get, clock, random, throttle, isBusy: () => reader.isBusy });
     this.localResources = new LocalResourceTracker(this.guestConfigs, () => {
       this.#applyLocalResources();
       events.changed();
     });
-    this.#missedStarts = new MissedStarts(this.guestConfigs);
-    this.#loadBalancer = new BalancedViews(clock);
+    this.#missedStarts = new MissedStartDetector(this.guestConfigs);
+    this.#loadBalancer = new LoadBalancerDetector(clock);
     this.metadata = new ClusterMetadata({
       get,
       clock,
@@ -161,7 +161,7 @@ export class ClusterCollector {
 
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
   settled(): Promise<void> {
-    return withLimit(this.#settled, this.#clock, settleTimeoutMs);
+    return waitWithTimeout(this.#settled, this.#clock, settleTimeoutMs);
   }
 
   /** Starts or stops reading guest configurations and replication jobs in the background. */
@@ -220,7 +220,7 @@ export class ClusterCollector {
       isFullRound,
       hasEndpointChanged,
     });
-    if (!due.includes('managerStatus')) this.#parts = forgetManager(this.#parts);
+    if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
     const isFirst = this.#round === 0;
     const quorumRead = this.#readQuorum(due.filter((name) => !this.#late.has(name)));
     // After the first round the version changes only with an upgrade, so it can wait in the queue.
@@ -229,18 +229,18 @@ export class ClusterCollector {
     const reads = await quorumRead;
     const privileges = this.metadata.readDue();
     // The first round waits for the privileges, because an empty list is ambiguous without them.
-    await withLimit(
+    await waitWithTimeout(
       Promise.all([reads.all, version, isFirst ? privileges : null]),
       this.#clock,
       publishDelayMs,
     );
-    if (reads.open.size > 0) {
+    if (reads.pending.size > 0) {
       this.#applyResults(reads);
       this.#events.changed();
-      await withLimit(reads.all, this.#clock, lateAfterMs);
+      await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
     }
     this.#round += 1;
-    for (const name of reads.open) this.#late.add(name);
+    for (const name of reads.pending) this.#late.add(name);
     this.#failOverdueLists();
     const outcome = this.#applyResults(reads);
     if (this.freshness.error !== null) {
@@ -251,7 +251,7 @@ export class ClusterCollector {
     reads.onLate((name) => this.#applyLateResult(reads, name));
     this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
     this.localResources.update(this.#records);
-    this.#missedStarts.note(this.#records);
+    this.#missedStarts.update(this.#records);
     return outcome;
   }
 
@@ -261,18 +261,18 @@ export class ClusterCollector {
    */
   async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
     const { endpoints } = this.reader;
-    const read = <Name extends SectionName>(name: Name): Promise<RoundAnswer<Name>> =>
+    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name>> =>
       this.#queue.run(async () => {
         const result = await this.reader.read(name);
         return result.state === 'read' ? { state: 'read', parsed: result.parsed } : result;
-      }, this.reader.timing(name).usualMs);
+      }, this.reader.timing(name).typicalMs);
     for (let isLastAttempt = false; ; isLastAttempt = true) {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);
       await reads.head;
       if (endpoints.count > 1 && endpoints.source === source) {
-        const { quorate, node } = reportedQuorum(reads.answers);
-        await withLimit(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
+        const { quorate, node } = reportedQuorum(reads.results);
+        await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
       }
       if (isLastAttempt || endpoints.source === source) return reads;
     }
@@ -282,8 +282,8 @@ export class ClusterCollector {
   #failOverdueLists(): void {
     for (const name of this.#late) {
       const timing = this.reader.timing(name);
-      const limitMs = Math.max(overdueMs, 2 * (timing.usualMs ?? 0));
-      if (timing.underWayMs === null || timing.underWayMs <= limitMs) continue;
+      const limitMs = Math.max(overdueMs, 2 * (timing.typicalMs ?? 0));
+      if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
       const error = fleetError(
         'timeout',
         collectMessages.listOverdue({ seconds: Math.round(limitMs / 1000) }),
@@ -296,12 +296,12 @@ export class ClusterCollector {
   #applyResults(reads: RoundReads): RoundOutcome {
     this.#compensateClockJump();
     const nowMs = this.#clock.now();
-    const results = reads.take();
+    const results = reads.drain();
     const { endpoints } = this.reader;
-    this.#loadBalancer.noteQuorum(endpoints.describe()[endpoints.preferredIndex]?.url ?? '', results);
+    this.#loadBalancer.recordQuorum(endpoints.describe()[endpoints.preferredIndex]?.url ?? '', results);
     this.#parts = applyRound(this.#parts, results, nowMs);
-    this.#loadBalancer.noteGuests(this.#parts.guests ?? []);
-    const outcome = this.#evaluate(nowMs, reads.open);
+    this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
+    const outcome = this.#evaluate(nowMs, reads.pending);
     this.#records = this.#build();
     return outcome;
   }
@@ -310,11 +310,11 @@ export class ClusterCollector {
   #compensateClockJump(): void {
     const backMs = this.#clockJumps.check();
     if (backMs === 0) return;
-    const shift = moveBy(-backMs);
-    this.#parts = { ...this.#parts, sections: moveSections(this.#parts.sections, shift) };
-    this.#records = moveRecords(this.#records, shift);
+    const shift = shiftBy(-backMs);
+    this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
+    this.#records = shiftRecords(this.#records, shift);
     this.freshness.shift(-backMs);
-    this.metadata.stops.move(-backMs);
+    this.metadata.stops.shift(-backMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {
@@ -343,7 +343,7 @@ export class ClusterCollector {
    * @param pending lists that are still in flight. A pending quorum list makes the round partial, not failed.
    */
   #evaluate(nowMs: number, pending: ReadonlySet<SectionName>): RoundOutcome {
-    const sections = headSections.map((name) => this.#parts.sections[name]);
+    const sections = quorumSections.map((name) => this.#parts.sections[name]);
     const error = sections.find(({ state }) => state === 'failed')?.error ?? this.#loadBalancer.error;
     if (error !== null) {
       this.freshness.recordError(error, nowMs);
@@ -351,14 +351,14 @@ export class ClusterCollector {
       if (sections.some(({ state }) => state === 'read')) return 'partial';
       return error.code === 'unauthorized' ? 'refused' : 'failed';
     }
-    const isComplete = !headSections.some((name) => pending.has(name) || this.#late.has(name));
+    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#late.has(name));
     this.freshness.recordResponse(nowMs, isComplete);
     return isComplete ? 'good' : 'partial';
   }
 
   #build(): FleetRecords {
     const { endpoints } = this.reader;
-    const split = this.#loadBalancer.contradicting;
+    const split = this.#loadBalancer.conflictingViews;
     const records = buildRecords(
       this.#parts,
       {

@@ -19,7 +19,7 @@ export class ClusterIdentity<Address> {
   #known: Identity | null = null;
   readonly #trusted = new Set<Address>();
   /** Addresses that matched before and have reported another cluster since. */
-  readonly #detours = new Map<Address, Detours>();
+  readonly #mismatches = new Map<Address, MismatchHistory>();
 
   /**
    * Checks the `/cluster/status` from an address. Returns an error message if it belongs to another cluster, or
@@ -30,10 +30,10 @@ export class ClusterIdentity<Address> {
     if (reported === null) return null;
     const known = this.#known;
     const isTrusted = this.#trusted.has(address);
-    const isOther = known !== null && !(isTrusted ? mayHaveBecome(known, reported) : isSame(known, reported));
-    const detours = isTrusted ? this.#noteDetour(address, isOther ? describeIdentity(reported) : null) : null;
-    if (known !== null && detours !== null)
-      return collectMessages.alternatingClusters({ expected: describeIdentity(known), other: detours });
+    const isOther = known !== null && !(isTrusted ? isPlausibleSuccessor(known, reported) : isSame(known, reported));
+    const alternatingWith = isTrusted ? this.#trackMismatch(address, isOther ? describeIdentity(reported) : null) : null;
+    if (known !== null && alternatingWith !== null)
+      return collectMessages.alternatingClusters({ expected: describeIdentity(known), other: alternatingWith });
     if (known !== null && isOther)
       return collectMessages.wrongCluster({ actual: describeIdentity(reported), expected: describeIdentity(known) });
     this.#trusted.add(address);
@@ -53,30 +53,30 @@ export class ClusterIdentity<Address> {
    * @param otherCluster a description of the other cluster, or `null` if the address matched.
    * @returns that description while the address is alternating.
    */
-  #noteDetour(address: Address, elsewhere: string | null): string | null {
-    const before = this.#detours.get(address);
-    if (elsewhere !== null) {
-      const count = before === undefined ? 1 : before.isAway ? before.count : before.count + 1;
-      this.#detours.set(address, { count, elsewhere, isAway: true, homeInARow: 0 });
-      return count > 1 ? elsewhere : null;
+  #trackMismatch(address: Address, otherCluster: string | null): string | null {
+    const before = this.#mismatches.get(address);
+    if (otherCluster !== null) {
+      const count = before === undefined ? 1 : before.isMismatching ? before.count : before.count + 1;
+      this.#mismatches.set(address, { count, otherCluster, isMismatching: true, consecutiveMatches: 0 });
+      return count > 1 ? otherCluster : null;
     }
     if (before === undefined) return null;
-    const homeInARow = before.homeInARow + 1;
-    if (homeInARow >= provenAfter) this.#detours.delete(address);
-    else this.#detours.set(address, { ...before, isAway: false, homeInARow });
-    return before.count > 1 && homeInARow < provenAfter ? before.elsewhere : null;
+    const consecutiveMatches = before.consecutiveMatches + 1;
+    if (consecutiveMatches >= matchesToTrust) this.#mismatches.delete(address);
+    else this.#mismatches.set(address, { ...before, isMismatching: false, consecutiveMatches });
+    return before.count > 1 && consecutiveMatches < matchesToTrust ? before.otherCluster : null;
   }
 }
 
-interface Detours {
+interface MismatchHistory {
   readonly count: number;
-  readonly elsewhere: string;
-  readonly isAway: boolean;
-  readonly homeInARow: number;
+  readonly otherCluster: string;
+  readonly isMismatching: boolean;
+  readonly consecutiveMatches: number;
 }
 
 /** How many consecutive matches restore trust in an address. */
-const provenAfter = 30;
+const matchesToTrust = 30;
 
 /** Returns `null` if rows may be missing, because a partial status can look like another cluster. */
 function identityOf({ rows, dropped }: PveRows<PveClusterStatusRow>): Identity | null {
@@ -93,7 +93,7 @@ function isSame(known: Identity, reported: Identity): boolean {
   return known.name === reported.name && sharesMember(known, reported, true);
 }
 
-function mayHaveBecome(known: Identity, reported: Identity): boolean {
+function isPlausibleSuccessor(known: Identity, reported: Identity): boolean {
   return (known.name !== null && known.name === reported.name) || sharesMember(known, reported, false);
 }
 

@@ -21,7 +21,7 @@ export interface ClusterLoopOptions {
 const jitter = 0.1;
 
 /** The maximum backoff while a cluster is failing. Its alarm can outlast the outage by this long. */
-const failedPauseMs = 10_000;
+const maxFailureBackoffMs = 10_000;
 
 /** The maximum backoff while the credential is rejected. */
 const maxAuthBackoffMs = 60_000;
@@ -46,20 +46,20 @@ export class ClusterLoop implements Disposable {
     this.#options = options;
     this.#poller = new Poller(options.clock, async () => {
       this.#startedMs = options.clock.monotonicMs();
-      return this.#note(await options.round());
+      return this.#recordOutcome(await options.round());
     });
   }
 
   /** Enabling starts a round after the initial delay, unless the backoff for a rejected credential is still active. */
-  setOn(on: boolean): void {
-    if (this.isOn === on) return;
+  setEnabled(on: boolean): void {
+    if (this.isEnabled === on) return;
     const { clock, delayMs } = this.#options;
     if (!on) this.#poller.stop();
     else
-      this.#poller.start(this.#isUnauthorized && this.#pauses() ? this.#notBeforeMs - clock.monotonicMs() : delayMs);
+      this.#poller.start(this.#isUnauthorized && this.#isBackingOff() ? this.#notBeforeMs - clock.monotonicMs() : delayMs);
   }
 
-  get isOn(): boolean {
+  get isEnabled(): boolean {
     return this.#poller.isStarted;
   }
 
@@ -70,7 +70,7 @@ export class ClusterLoop implements Disposable {
 
   /** Resolves when the current round ends. If there is none, starts one unless the loop is backing off. */
   runIfDue(): Promise<void> {
-    return this.#poller.inFlight ?? (this.#pauses() ? Promise.resolve() : this.runNow());
+    return this.#poller.inFlight ?? (this.#isBackingOff() ? Promise.resolve() : this.runNow());
   }
 
   dispose(): void {
@@ -78,18 +78,18 @@ export class ClusterLoop implements Disposable {
   }
 
   /** How long the current round has been running, or `null` if there is none. */
-  get underWayMs(): number | null {
+  get inFlightMs(): number | null {
     return this.#poller.inFlight === null ? null : this.#options.clock.monotonicMs() - this.#startedMs;
   }
 
   /** Updates the backoff and returns the delay until the next round. */
-  #note(outcome: RoundOutcome): number {
+  #recordOutcome(outcome: RoundOutcome): number {
     const { clock, random } = this.#options;
     const intervalMs = this.#options.intervalMs();
     this.#isUnauthorized = outcome === 'refused';
     this.#failures = outcome === 'good' || outcome === 'partial' ? 0 : this.#failures + 1;
     if (this.#isUnauthorized) this.#failures = Math.max(failuresForMaxBackoff, this.#failures);
-    const maxMs = this.#isUnauthorized ? maxAuthBackoffMs : failedPauseMs;
+    const maxMs = this.#isUnauthorized ? maxAuthBackoffMs : maxFailureBackoffMs;
     const pauseMs =
       this.#failures === 0
         ? intervalMs * (1 - jitter + 2 * jitter * random())
@@ -98,7 +98,7 @@ export class ClusterLoop implements Disposable {
     return pauseMs;
   }
 
-  #pauses(): boolean {
+  #isBackingOff(): boolean {
     return this.#failures > 0 && this.#options.clock.monotonicMs() < this.#notBeforeMs;
   }
 }

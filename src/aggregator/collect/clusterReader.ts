@@ -15,7 +15,7 @@ import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts'
 import type { ClusterReader, EndpointAddress, ListTiming, ListResult } from '../collector.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
-import { ListTimes } from './listTimes.ts';
+import { ListTimings } from './listTimes.ts';
 import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 import { toFleetError } from './toFleetError.ts';
 
@@ -48,7 +48,7 @@ export interface PveClusterReaderOptions {
 }
 
 /** The result of one list request. */
-export type ListAnswer = {
+export type ListReadEvent = {
   readonly [List in PveListName]: {
     readonly list: List;
     readonly result: ListResult<List>;
@@ -65,19 +65,19 @@ export class PveClusterReader implements ClusterReader {
   readonly endpoints: EndpointSet;
   readonly #clock: Clock;
   readonly #flights: SingleFlight<ListResult>;
-  readonly #loneNode = new StandaloneNodeGuard();
+  readonly #standaloneGuard = new StandaloneNodeGuard();
   #name: string | null = null;
   /** The number of responses so far, including errors. */
   #replies = 0;
   /** Lists that have failed without a usable response since the last response to any list. */
-  readonly #silent = new Map<PveListName, FleetError>();
-  readonly #times: ListTimes;
+  readonly #failingLists = new Map<PveListName, FleetError>();
+  readonly #timings: ListTimings;
   #clusterFailure: FleetError | null = null;
   /** The last parsed value of each list. */
-  readonly #understood: { -readonly [List in PveListName]?: ParsedLists[List] } = {};
-  readonly #answers = new Emitter<ListAnswer>();
+  readonly #lastParsed: { -readonly [List in PveListName]?: ParsedLists[List] } = {};
+  readonly #readEvents = new Emitter<ListReadEvent>();
   /** Fires for every result, including failures, before the caller receives it. */
-  readonly onDidRead = this.#answers.event;
+  readonly onDidRead = this.#readEvents.event;
 
   constructor(options: PveClusterReaderOptions) {
     this.key = options.key;
@@ -86,7 +86,7 @@ export class PveClusterReader implements ClusterReader {
     this.endpoints = options.endpoints;
     this.#clock = options.clock;
     this.#flights = new SingleFlight();
-    this.#times = new ListTimes(options.clock, options.callDeadlineMs);
+    this.#timings = new ListTimings(options.clock, options.callDeadlineMs);
   }
 
   /** The failure that affects the whole cluster rather than one list. Any response clears it. */
@@ -95,12 +95,12 @@ export class PveClusterReader implements ClusterReader {
   }
 
   timing(list: PveListName): ListTiming {
-    return this.#times.timing(list, this.#clusterFailure);
+    return this.#timings.timing(list, this.#clusterFailure);
   }
 
   /** Whether any request is in flight. */
   get isBusy(): boolean {
-    return this.#times.isBusy;
+    return this.#timings.isBusy;
   }
 
   async name(): Promise<string> {
@@ -110,36 +110,36 @@ export class PveClusterReader implements ClusterReader {
 
   read<List extends PveListName>(list: List): Promise<ListResult<List>> {
     // The cast is safe because requests are keyed by list name.
-    return this.#flights.run(list, () => this.#timed(list)) as Promise<ListResult<List>>;
+    return this.#flights.run(list, () => this.#readTimed(list)) as Promise<ListResult<List>>;
   }
 
-  async #timed<List extends PveListName>(list: List): Promise<ListResult<List>> {
+  async #readTimed<List extends PveListName>(list: List): Promise<ListResult<List>> {
     const repliesBefore = this.#replies;
     const { source } = this.endpoints;
     const sentAtMs = this.#clock.monotonicMs();
-    this.#times.start(list);
+    this.#timings.start(list);
     const result = await this.#load(list);
-    this.#times.end(list, {
+    this.#timings.end(list, {
       error: result.state === 'failed' ? result.error : null,
       // The first responses include connection setup, and a failover includes the wait for the failed address.
-      isUsual: repliesBefore > 0 && this.endpoints.source === source,
-      othersAnswered: this.#replies > repliesBefore,
+      isRepresentative: repliesBefore > 0 && this.endpoints.source === source,
+      othersResponded: this.#replies > repliesBefore,
     });
-    this.#answers.fire({ list, result, sentAtMs } as ListAnswer);
+    this.#readEvents.fire({ list, result, sentAtMs } as ListReadEvent);
     return result;
   }
 
   async #load<List extends PveListName>(list: List): Promise<ListResult<List>> {
     const repliesBefore = this.#replies;
     try {
-      const answer = await this.#request(list);
-      this.#noteReply();
-      if (answer === null) throw this.#unexpected(list);
-      const { count, malformed = 0 } = answer;
-      if (count === 0 && (malformed > 0 || neverEmpty.has(list))) throw this.#unexpected(list);
-      return answer;
+      const response = await this.#request(list);
+      this.#recordReply();
+      if (response === null) throw this.#malformedResponse(list);
+      const { count, malformed = 0 } = response;
+      if (count === 0 && (malformed > 0 || neverEmpty.has(list))) throw this.#malformedResponse(list);
+      return response;
     } catch (error) {
-      return this.#failed(list, error, this.#replies > repliesBefore);
+      return this.#toFailure(list, error, this.#replies > repliesBefore);
     }
   }
 
@@ -147,29 +147,29 @@ export class PveClusterReader implements ClusterReader {
   async #request<List extends PveListName>(list: List): Promise<PveList<List> | null> {
     // `ClusterAddress` also inspects the status, so it is parsed there.
     if (list === 'status') return this.#requestStatus() as Promise<PveList<List>>;
-    const data = await this.endpoints.get(paths[list], this.#times.deadlineMs(list), (chunks) =>
-      scanPveList(list, chunks, this.#understood[list]),
+    const data = await this.endpoints.get(paths[list], this.#timings.deadlineMs(list), (chunks) =>
+      scanPveList(list, chunks, this.#lastParsed[list]),
     );
-    const answer = readPveList(list, data, this.#understood[list]);
-    if (answer !== null) this.#understood[list] = answer.parsed;
-    return answer;
+    const response = readPveList(list, data, this.#lastParsed[list]);
+    if (response !== null) this.#lastParsed[list] = response.parsed;
+    return response;
   }
 
   /** Reads the status and takes the cluster name from it, unless the status is implausible. */
   async #requestStatus(): Promise<PveList<'status'>> {
-    const answer = await this.endpoints.getStatus(this.#times.deadlineMs('status'));
-    const { rows, dropped } = answer.parsed;
-    const problem = this.#loneNode.verify(rows, dropped);
-    if (problem !== null) throw this.#unexpected('status', problem);
+    const response = await this.endpoints.getStatus(this.#timings.deadlineMs('status'));
+    const { rows, dropped } = response.parsed;
+    const problem = this.#standaloneGuard.verify(rows, dropped);
+    if (problem !== null) throw this.#malformedResponse('status', problem);
     this.#name = nameInStatus(rows, dropped) ?? this.#name;
-    return answer;
+    return response;
   }
 
   /**
    * @param othersGotReplies whether another list got a response in the meantime, in which case only this list is
    * failing.
    */
-  #failed(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<ListResult, { state: 'read' }> {
+  #toFailure(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<ListResult, { state: 'read' }> {
     if (error instanceof HttpFailure) {
       const other =
         list === 'haGroups' && saysMigratedToRules(error)
@@ -178,13 +178,13 @@ export class PveClusterReader implements ClusterReader {
             ? 'notOffered'
             : null;
       if (other !== null) {
-        this.#noteReply();
+        this.#recordReply();
         return { state: other };
       }
     }
     const failure = toFleetError(error, this.#clock.now(), null);
-    if (!mayStandForAll(failure)) this.#noteReply();
-    else if (!othersGotReplies) this.#noteSilence(list, failure);
+    if (!mayAffectAllLists(failure)) this.#recordReply();
+    else if (!othersGotReplies) this.#recordListFailure(list, failure);
     return { state: 'failed', error: failure };
   }
 
@@ -193,25 +193,25 @@ export class PveClusterReader implements ClusterReader {
    * affects the whole cluster immediately. Otherwise a second list must fail too, and a rejected credential must be
    * confirmed by the status or version. The version is requested as that second list because it is the cheapest.
    */
-  #noteSilence(list: PveListName, failure: FleetError): void {
-    this.#silent.set(list, failure);
-    const isUnauthorized = [...this.#silent].some(
+  #recordListFailure(list: PveListName, failure: FleetError): void {
+    this.#failingLists.set(list, failure);
+    const isUnauthorized = [...this.#failingLists].some(
       ([name, { code }]) => code === 'unauthorized' && (name === 'status' || name === 'version'),
     );
-    const stands =
-      isOfTheAddress(failure) || isUnauthorized || (failure.code !== 'unauthorized' && this.#silent.size > 1);
-    if (stands) this.#clusterFailure = failure;
+    const affectsCluster =
+      isConnectionFailure(failure) || isUnauthorized || (failure.code !== 'unauthorized' && this.#failingLists.size > 1);
+    if (affectsCluster) this.#clusterFailure = failure;
     else if (list !== 'version') void this.read('version');
   }
 
-  #noteReply(): void {
+  #recordReply(): void {
     this.#replies += 1;
-    if (this.#clusterFailure !== null) this.#times.forgetFailures();
+    if (this.#clusterFailure !== null) this.#timings.clearFailures();
     this.#clusterFailure = null;
-    this.#silent.clear();
+    this.#failingLists.clear();
   }
 
-  #unexpected(
+  #malformedResponse(
     list: PveListName,
     message = collectMessages.malformedResponse({ path: paths[list] }),
   ): HttpFailure {
@@ -225,13 +225,13 @@ export class PveClusterReader implements ClusterReader {
 const neverEmpty: ReadonlySet<PveListName> = new Set(['status', 'resources', 'nodes', 'haStatus']);
 
 /** Whether other requests may fail the same way: there was no usable response, or the credential was rejected. */
-function mayStandForAll(error: FleetError): boolean {
+function mayAffectAllLists(error: FleetError): boolean {
   if (error.code === 'unauthorized') return true;
   return error.httpStatus === null && error.code !== 'unexpectedShape' && error.code !== 'cancelled';
 }
 
 /** Whether no server, or no trusted server, is listening at the address. */
-function isOfTheAddress({ code }: FleetError): boolean {
+function isConnectionFailure({ code }: FleetError): boolean {
   switch (code) {
     case 'connectionRefused':
     case 'hostNotFound':

@@ -6,12 +6,12 @@ import {
   parseNodeCertificates,
 } from '../../pve/nodeCertificates.ts';
 import { parsePermissions } from '../../pve/permissions.ts';
-import type { SeenTask } from '../history/historyStore.ts';
+import type { ClusterTask } from '../history/historyStore.ts';
 import type { KnownMetadata } from '../model/buildContext.ts';
 import { missingPrivileges, missingRights } from '../model/missingRights.ts';
-import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
+import { BackupFailureTracker, type BackupFailureTrackerOptions } from './backupResults.ts';
 import { SlowPoller } from './slowPoller.ts';
-import { UnaskedStops } from './unaskedStops.ts';
+import { UnexpectedStopDetector } from './unaskedStops.ts';
 
 /** How often the credential's privileges are read. */
 const privilegesIntervalMs = 3 * 60_000;
@@ -20,16 +20,16 @@ const privilegesIntervalMs = 3 * 60_000;
  * Certificates last two years and are read rarely. One that is about to expire is read often, so that its alarm
  * clears soon after renewal.
  */
-const certificatesEveryMs = 30 * 60_000;
-const endingEveryMs = 60_000;
-const soonMs = 14 * 24 * 3_600_000;
+const certificatesIntervalMs = 30 * 60_000;
+const expiringIntervalMs = 60_000;
+const expiringWithinMs = 14 * 24 * 3_600_000;
 
 interface Privileges {
   readonly missingRights: NonNullable<KnownMetadata['missingRights']>;
   readonly missingPrivileges: readonly string[];
 }
 
-export interface ClusterMetadataOptions extends BackupResultsOptions {
+export interface ClusterMetadataOptions extends BackupFailureTrackerOptions {
   readonly clock: Clock;
   /** Returns the responding node, or `null` if it is not known yet. */
   readonly localNode: () => string | null;
@@ -40,19 +40,19 @@ export interface ClusterMetadataOptions extends BackupResultsOptions {
  * stops. It is read in the background, and the next round adds it to the records.
  */
 export class ClusterMetadata {
-  readonly stops = new UnaskedStops();
-  readonly #backups: BackupResults;
+  readonly stops = new UnexpectedStopDetector();
+  readonly #backups: BackupFailureTracker;
   readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
   readonly #localNode: ClusterMetadataOptions['localNode'];
 
   constructor({ get, clock, localNode, guests }: ClusterMetadataOptions) {
-    this.#backups = new BackupResults({ get, guests });
+    this.#backups = new BackupFailureTracker({ get, guests });
     this.#localNode = localNode;
     this.#privileges = new SlowPoller<Privileges>({
       clock,
-      everyMs: () => privilegesIntervalMs,
+      intervalMs: () => privilegesIntervalMs,
       read: async () => {
         const permissions = parsePermissions(await get('/access/permissions'));
         return permissions === null
@@ -62,8 +62,8 @@ export class ClusterMetadata {
     });
     this.#certificates = new SlowPoller({
       clock,
-      everyMs: ({ endMs }) =>
-        endMs !== null && endMs - clock.now() < soonMs ? endingEveryMs : certificatesEveryMs,
+      intervalMs: ({ endMs }) =>
+        endMs !== null && endMs - clock.now() < expiringWithinMs ? expiringIntervalMs : certificatesIntervalMs,
       read: async () => {
         const nodes = await get('/nodes');
         const known: (NodeCertificates & { readonly node: string })[] = [];
@@ -73,11 +73,11 @@ export class ClusterMetadata {
           const info = await get(`/nodes/${encodeURIComponent(node)}/certificates/info`).catch(() => null);
           known.push({ node, ...parseNodeCertificates(info) });
         }
-        const ends = known.flatMap(({ node, offered }) => {
+        const expirations = known.flatMap(({ node, offered }) => {
           const endS = offered?.notafter ?? null;
           return endS === null ? [] : [{ node, endMs: endS * 1000 }];
         });
-        const [first] = ends.sort((a, b) => a.endMs - b.endMs);
+        const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
         return {
           authority: known.find(({ authority }) => authority !== null)?.authority?.fingerprint ?? null,
           byNode: fingerprintsByNode(nodes),
@@ -102,9 +102,9 @@ export class ClusterMetadata {
    * Processes the task list that the timeline has read. The list is ignored if the credential cannot see other users'
    * tasks, because failed backups and deliberate stops would be missing.
    */
-  noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
+  recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
     if (this.#privileges.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
-    void this.#backups.take(tasks);
+    void this.#backups.update(tasks);
     this.stops.evaluate(tasks, nowMs);
   }
 

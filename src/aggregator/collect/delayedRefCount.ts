@@ -2,35 +2,35 @@ import type { Clock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
 /** How long it stays active after the last release, so that a page reload does not stop and restart everything. */
-const lingerMs = 10_000;
+const releaseDelayMs = 10_000;
 
 /** A reference count that becomes inactive a short time after its last release. */
 export class DelayedRefCount implements Disposable {
   readonly #clock: Clock;
-  readonly #set: (on: boolean) => void;
-  #holders = 0;
-  #linger: Disposable | null = null;
+  readonly #setActive: (on: boolean) => void;
+  #count = 0;
+  #releaseTimer: Disposable | null = null;
   #disposed = false;
 
-  constructor(clock: Clock, set: (on: boolean) => void) {
+  constructor(clock: Clock, setActive: (on: boolean) => void) {
     this.#clock = clock;
-    this.#set = set;
+    this.#setActive = setActive;
   }
 
-  hold(): Disposable {
-    this.#holders += 1;
-    this.#linger?.dispose();
-    this.#linger = null;
-    if (!this.#disposed) this.#set(true);
+  acquire(): Disposable {
+    this.#count += 1;
+    this.#releaseTimer?.dispose();
+    this.#releaseTimer = null;
+    if (!this.#disposed) this.#setActive(true);
     return toDisposable(() => {
-      this.#holders -= 1;
-      if (this.#holders > 0 || this.#disposed) return;
-      this.#linger = this.#clock.setTimeout(() => this.#set(false), lingerMs);
+      this.#count -= 1;
+      if (this.#count > 0 || this.#disposed) return;
+      this.#releaseTimer = this.#clock.setTimeout(() => this.#setActive(false), releaseDelayMs);
     });
   }
 
   dispose(): void {
     this.#disposed = true;
-    this.#linger?.dispose();
+    this.#releaseTimer?.dispose();
   }
 }

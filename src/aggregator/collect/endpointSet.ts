@@ -16,13 +16,13 @@ import { redactAnswer } from '../../pve/redactAnswer.ts';
 import {
   type AddressSlot,
   ClusterAddress,
-  pauseAfter,
-  type StatusAnswer,
+  backoffAfter,
+  type StatusResponse,
   statusPath,
 } from './clusterAddress.ts';
 import { ClusterIdentity } from './clusterIdentity.ts';
-import { meaningOf } from './failureMeaning.ts';
-import { TwinCheck } from './twinCheck.ts';
+import { classifyFailure } from './failureMeaning.ts';
+import { ClusterCaCheck } from './twinCheck.ts';
 
 /** Failover between the addresses of one cluster. */
 
@@ -39,14 +39,14 @@ interface ElectionRules {
 }
 
 /** The requests for quorum and HA state. If one of them is slow, the other addresses are probed. */
-const vitalPaths: ReadonlySet<string> = new Set([statusPath, '/cluster/ha/status/current']);
+const criticalPaths: ReadonlySet<string> = new Set([statusPath, '/cluster/ha/status/current']);
 
 /**
  * Other addresses are probed when a critical request takes this long, or a multiple of the last duration if that is
  * longer. The last duration is capped at this value.
  */
 const failoverDelayMs = 500;
-const usualTimes = 4;
+const failoverFactor = 4;
 
 /**
  * Sends requests to the preferred address of a cluster. When it fails, another address takes over and stays
@@ -59,13 +59,13 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   #preferred: Address;
   #election: Promise<Address | null> | null = null;
   /** Callbacks that abandon requests to the preferred address after a failover. */
-  readonly #waits = new Set<() => void>();
+  readonly #pendingRequests = new Set<() => void>();
   /** The number of overdue critical requests. */
   #overdue = 0;
   /** The duration of the last critical request. It starts high because the first requests must open connections. */
-  #usualMs = failoverDelayMs;
+  #typicalMs = failoverDelayMs;
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
-  readonly #unanswered = new Map<string, { readonly failures: number; readonly untilMs: number }>();
+  readonly #failingPaths = new Map<string, { readonly failures: number; readonly untilMs: number }>();
   #changedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The client for code that changes the cluster. That code polls until its change completes, so each read
@@ -73,14 +73,14 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * compare and preserve the original.
    */
   readonly forChanges: Pick<PveEndpoint, 'get' | 'write'> = {
-    get: (path) => this.#getUnredacted(path).finally(() => this.#noteChange()),
+    get: (path) => this.#getUnredacted(path).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),
   };
 
   constructor(slots: readonly EndpointSlot[], clock: Clock) {
     const identity = this.#identity;
-    const twins = slots.length > 1 ? new TwinCheck(clock) : null;
-    const [first, ...others] = slots.map((slot) => new ClusterAddress(slot, identity, twins, clock));
+    const caCheck = slots.length > 1 ? new ClusterCaCheck(clock) : null;
+    const [first, ...others] = slots.map((slot) => new ClusterAddress(slot, identity, caCheck, clock));
     if (first === undefined) throw new Error('a cluster needs at least one endpoint');
     this.#addresses = [first, ...others];
     this.#preferred = first;
@@ -113,8 +113,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Sends a GET request to the preferred endpoint without affecting its health. Supplementary data must not decide
    * which endpoint is used.
    */
-  getAside(path: string, deadlineMs?: number): Promise<unknown> {
-    const { slot, foreign } = this.#preferred;
+  getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
+    const { slot, wrongClusterError: foreign } = this.#preferred;
     return foreign === null ? slot.reader.get(path, deadlineMs).then(redactAnswer) : Promise.reject(foreign);
   }
 
@@ -138,15 +138,15 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    */
   async probeOthers(preferredQuorate: boolean | null, preferredNode: string | null): Promise<void> {
     const preferred = this.#preferred;
-    preferred.noteView(preferredQuorate, preferredNode);
-    if (preferred.error?.code === 'unauthorized' && preferred.slot.locksOut) return;
-    const waitedFor: Promise<void>[] = [];
+    preferred.recordView(preferredQuorate, preferredNode);
+    if (preferred.error?.code === 'unauthorized' && preferred.slot.canLockAccount) return;
+    const probes: Promise<void>[] = [];
     for (const address of this.#addresses) {
       if (address === preferred) continue;
-      if (address.error === null) waitedFor.push(address.probe());
+      if (address.error === null) probes.push(address.probe());
       else if (address.shouldMark) void address.probe();
     }
-    await Promise.all(waitedFor);
+    await Promise.all(probes);
     if (preferredQuorate !== false || this.#preferred !== preferred) return;
     const better = this.#addresses.find(({ view }) => view?.quorate === true);
     if (better !== undefined) this.#prefer(better);
@@ -168,7 +168,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * invalid, because the status that verifies the endpoint is requested together with them.
    */
   get source(): string {
-    return `${this.preferredIndex}${this.#preferred.foreign === null ? '' : ':wrongCluster'}`;
+    return `${this.preferredIndex}${this.#preferred.wrongClusterError === null ? '' : ':wrongCluster'}`;
   }
 
   /** Whether the latest status lists this node. */
@@ -193,24 +193,24 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     for (const { slot } of this.#addresses) slot.reader.dispose();
   }
 
-  #noteChange(): void {
+  #recordWrite(): void {
     this.#changedAtMs = this.#clock.monotonicMs();
   }
 
-  #getStatus(deadlineMs?: number): Promise<StatusAnswer> {
+  #getStatus(deadlineMs?: number): Promise<StatusResponse> {
     return this.#read(statusPath, (address) => address.getStatus(deadlineMs));
   }
 
   async #read<T>(path: string, send: (address: Address) => Promise<T>): Promise<T> {
     const original = this.#preferred;
     try {
-      const answer = this.count === 1 ? { data: await send(original) } : await this.#answerOf(path, send(original));
-      if (answer !== null && this.#preferred === original) {
-        this.#unanswered.delete(path);
-        return answer.data;
+      const response = this.count === 1 ? { data: await send(original) } : await this.#awaitResponse(path, send(original));
+      if (response !== null && this.#preferred === original) {
+        this.#failingPaths.delete(path);
+        return response.data;
       }
     } catch (error) {
-      const other = await this.#successorOf(original, path, error);
+      const other = await this.#findFailoverTarget(original, path, error);
       if (other === null) throw error;
       return send(other);
     }
@@ -221,39 +221,39 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Awaits the response of the preferred address, or resolves with `null` as soon as another address takes over. A
    * slow critical request triggers probes, because a powered-off node would not fail until the timeout.
    */
-  #answerOf<T>(path: string, sent: Promise<T>): Promise<{ readonly data: T } | null> {
+  #awaitResponse<T>(path: string, sent: Promise<T>): Promise<{ readonly data: T } | null> {
     const startedMs = this.#clock.monotonicMs();
     return new Promise((resolve, reject) => {
       let isOverdue = false;
-      const failoverTimer = vitalPaths.has(path)
+      const failoverTimer = criticalPaths.has(path)
         ? this.#clock.setTimeout(
             () => {
               isOverdue = true;
               this.#overdue += 1;
-              this.#relieve();
+              this.#startFailover();
             },
-            Math.max(failoverDelayMs, usualTimes * this.#usualMs),
+            Math.max(failoverDelayMs, failoverFactor * this.#typicalMs),
           )
         : null;
-      const end = (): void => {
+      const cleanUp = (): void => {
         failoverTimer?.dispose();
         if (isOverdue) this.#overdue -= 1;
         isOverdue = false;
-        this.#waits.delete(leave);
+        this.#pendingRequests.delete(abandon);
       };
-      const leave = (): void => {
-        end();
+      const abandon = (): void => {
+        cleanUp();
         resolve(null);
       };
-      this.#waits.add(leave);
+      this.#pendingRequests.add(abandon);
       sent.then(
         (data) => {
-          if (failoverTimer !== null) this.#usualMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
-          end();
+          if (failoverTimer !== null) this.#typicalMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
+          cleanUp();
           resolve({ data });
         },
         (error: unknown) => {
-          end();
+          cleanUp();
           reject(error);
         },
       );
@@ -261,44 +261,44 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   /** Looks for a responding address while the preferred one is unresponsive. */
-  #relieve(): void {
+  #startFailover(): void {
     if (this.#election !== null) return;
-    const silent = this.#preferred;
-    this.#election = this.#startElection(silent, null, { isStillNeeded: () => this.#overdue > 0 });
+    const unresponsive = this.#preferred;
+    this.#election = this.#startElection(unresponsive, null, { isStillNeeded: () => this.#overdue > 0 });
     void this.#election.then((elected) => {
-      if (elected !== null && elected !== silent) silent.noteSilence();
+      if (elected !== null && elected !== unresponsive) unresponsive.recordTimeout();
     });
   }
 
   /** Returns the address to retry at, or `null` if failover does not apply or no other address responds. */
-  async #successorOf(failed: Address, path: string, error: unknown): Promise<Address | null> {
+  async #findFailoverTarget(failed: Address, path: string, error: unknown): Promise<Address | null> {
     if (this.#preferred !== failed) return this.#preferred;
-    const meaning = meaningOf(error, path);
+    const category = classifyFailure(error, path);
     if (this.count === 1) return null;
-    if (meaning === 'elsewhere' && error instanceof HttpFailure && error.code === 'timeout')
-      return this.#successorIfSilent(failed);
-    const isUnauthorized = meaning === 'refused';
+    if (category === 'elsewhere' && error instanceof HttpFailure && error.code === 'timeout')
+      return this.#failoverIfUnresponsive(failed);
+    const isUnauthorized = category === 'refused';
     // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying
     // elsewhere.
-    if (isUnauthorized ? failed.slot.locksOut : meaning !== 'address' && meaning !== 'call') return null;
-    const isOfAddress = meaning === 'address' || path === statusPath || failed.foreign !== null;
+    if (isUnauthorized ? failed.slot.canLockAccount : category !== 'address' && category !== 'call') return null;
+    const isAddressFailure = category === 'address' || path === statusPath || failed.wrongClusterError !== null;
     const running = this.#election;
     if (running !== null) {
       const elected = await running;
-      return elected ?? (isOfAddress ? null : this.#successorOf(failed, path, error));
+      return elected ?? (isAddressFailure ? null : this.#findFailoverTarget(failed, path, error));
     }
-    if (isOfAddress) {
+    if (isAddressFailure) {
       this.#election = this.#startElection(failed, null, { onlyDue: isUnauthorized });
       return this.#election;
     }
-    const known = this.#unanswered.get(path);
+    const known = this.#failingPaths.get(path);
     const nowMs = this.#clock.monotonicMs();
     if (known !== undefined && nowMs < known.untilMs) return null;
     this.#election = this.#startElection(failed, path);
     const elected = await this.#election;
     const failures = (known?.failures ?? 0) + 1;
-    if (elected === null) this.#unanswered.set(path, { failures, untilMs: nowMs + pauseAfter(failures) });
-    else if (elected !== failed) failed.noteLack(path, error);
+    if (elected === null) this.#failingPaths.set(path, { failures, untilMs: nowMs + backoffAfter(failures) });
+    else if (elected !== failed) failed.recordPathFailure(path, error);
     return elected;
   }
 
@@ -306,7 +306,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Distinguishes an unresponsive target node from an unresponsive address. A status request fails over only in the
    * second case.
    */
-  async #successorIfSilent(original: Address): Promise<Address | null> {
+  async #failoverIfUnresponsive(original: Address): Promise<Address | null> {
     await this.#getStatus().catch(() => undefined);
     return this.#preferred === original ? null : this.#preferred;
   }
@@ -331,13 +331,13 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     const elected = await new Promise<Address | null>((resolve) => {
       const probes = others.map(async (address) => {
         await address.probe();
-        const isAble = address.error === null && (path === null || (await address.answers(path)));
-        if (isAble && address.view?.quorate === true) resolve(address);
-        return isAble ? address : null;
+        const isHealthy = address.error === null && (path === null || (await address.respondsTo(path)));
+        if (isHealthy && address.view?.quorate === true) resolve(address);
+        return isHealthy ? address : null;
       });
-      void Promise.all(probes).then((able) => {
-        const lastResort = path === null ? others.find(({ isHalfAlive }) => isHalfAlive) : undefined;
-        resolve(able.find((address) => address !== null) ?? lastResort ?? null);
+      void Promise.all(probes).then((healthy) => {
+        const lastResort = path === null ? others.find(({ isDegraded: isHalfAlive }) => isHalfAlive) : undefined;
+        resolve(healthy.find((address) => address !== null) ?? lastResort ?? null);
       });
     });
     if (this.#preferred !== failed) return this.#preferred;
@@ -348,24 +348,24 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
 
   #prefer(address: Address): void {
     this.#preferred = address;
-    address.takeOver();
-    for (const leave of [...this.#waits]) leave();
+    address.activate();
+    for (const abandon of [...this.#pendingRequests]) abandon();
   }
 
   async #change<T>(path: string, send: (endpoint: PveEndpoint) => Promise<T>): Promise<T> {
     const original = this.#preferred;
     try {
-      if (original.foreign !== null) throw original.foreign;
-      return await original.note(path, send(original.slot.reader));
+      if (original.wrongClusterError !== null) throw original.wrongClusterError;
+      return await original.track(path, send(original.slot.reader));
     } catch (error) {
       if (this.count === 1 || !(error instanceof HttpFailure)) throw error;
       const isUnsent =
-        error === original.foreign || (meaningOf(error, path) === 'address' && !mayHaveHappened(error));
-      const other = isUnsent ? await this.#successorOf(original, statusPath, error) : null;
+        error === original.wrongClusterError || (classifyFailure(error, path) === 'address' && !mayHaveHappened(error));
+      const other = isUnsent ? await this.#findFailoverTarget(original, statusPath, error) : null;
       if (other === null) throw error;
-      return await other.note(path, send(other.slot.reader));
+      return await other.track(path, send(other.slot.reader));
     } finally {
-      this.#noteChange();
+      this.#recordWrite();
     }
   }
 }

@@ -9,10 +9,10 @@ import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts'
  * - `call`: this request fails at this address, but may work at another.
  * - `address`: the address is unreachable.
  */
-export type FailureMeaning = 'works' | 'elsewhere' | 'refused' | 'call' | 'address';
+export type FailureCategory = 'works' | 'elsewhere' | 'refused' | 'call' | 'address';
 
 /** Classifies the error of a request for a path. */
-export function meaningOf(error: unknown, path: string): FailureMeaning {
+export function classifyFailure(error: unknown, path: string): FailureCategory {
   if (!(error instanceof HttpFailure)) return 'address';
   switch (error.code) {
     case 'unauthorized':
@@ -21,9 +21,9 @@ export function meaningOf(error: unknown, path: string): FailureMeaning {
       return 'works';
     case 'httpError':
     case 'nodeUnreachable': {
-      const isDefect =
+      const isServerError =
         (error.httpStatus ?? 0) >= 500 && !saysNotImplemented(error) && !saysMigratedToRules(error);
-      return !isDefect ? 'works' : isOfNode(path) ? 'elsewhere' : 'call';
+      return !isServerError ? 'works' : isNodePath(path) ? 'elsewhere' : 'call';
     }
     case 'timeout':
     case 'redirected':
@@ -31,13 +31,13 @@ export function meaningOf(error: unknown, path: string): FailureMeaning {
     case 'invalidJson':
     case 'unexpectedShape':
     case 'bodyTooLarge':
-      return isOfNode(path) ? 'elsewhere' : 'call';
+      return isNodePath(path) ? 'elsewhere' : 'call';
     default:
       return 'address';
   }
 }
 
 /** Whether the request is proxied to a specific node, which may be the responding node itself. */
-function isOfNode(path: string): boolean {
+function isNodePath(path: string): boolean {
   return /^\/nodes\/[^/]/.test(path);
 }

@@ -12,9 +12,9 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import type { FleetCollector } from '../collector.ts';
-import { toSeenTasks } from '../history/taskEvents.ts';
+import { toClusterTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { comparisonKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
 import { CachedReader } from './cachedReader.ts';
@@ -22,12 +22,12 @@ import { readClusterAddresses } from './clusterAddresses.ts';
 import { ClusterCollector } from './clusterCollector.ts';
 import { ClusterLoop } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { ConfigTasks } from './configTasks.ts';
+import { ConfigChangeDetector } from './configTasks.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
 import { readGuestDetail } from './guestDetail.ts';
 import { GuestReadThrottle } from './guestPace.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './pollPace.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 export interface FleetCollectorOptions {
   readonly readers: readonly PveClusterReader[];
@@ -40,8 +40,8 @@ export interface FleetCollectorOptions {
 }
 
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
-const atOnce = 8;
-const apartMs = 50;
+const initialBatchSize = 8;
+const staggerMs = 50;
 
 /**
  * How much longer to wait for the other clusters once one was read. Clusters that were never read get the longer
@@ -51,7 +51,7 @@ const firstGraceMs = 1_000;
 const graceMs = 400;
 
 /** How late a scheduled round may be before a request triggers one immediately. */
-const spareMs = 1_000;
+const slackMs = 1_000;
 /** How long a refresh waits for privileges and certificates before it continues without them. */
 const metadataTimeoutMs = 1_000;
 
@@ -62,9 +62,9 @@ interface Member {
   /** The records that were last published to listeners. */
   published: FleetRecords;
   readonly loop: ClusterLoop;
-  readonly lastRound: { tookMs: number };
-  readonly tasks: ConfigTasks;
-  readonly paths: ClusterPaths;
+  readonly lastRound: { durationMs: number };
+  readonly tasks: ConfigChangeDetector;
+  readonly apiClient: ClusterApiClient;
   /** Changes when the cluster must be checked for duplicates again. */
   comparison: string;
 }
@@ -95,7 +95,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
 
   const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
 
-  const announce = (before: FleetRecords, after: FleetRecords): void => {
+  const emitDelta = (before: FleetRecords, after: FleetRecords): void => {
     const diff = diffRecords(before, after);
     if (diff === null) return;
     seq += 1;
@@ -108,11 +108,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     const { records } = member.collector;
     if (disposed || before === records || !members.includes(member)) return;
     member.published = records;
-    announce(before, records);
+    emitDelta(before, records);
   };
 
   /** Marks duplicate clusters and publishes the changes. The caller publishes the given cluster itself. */
-  const noteDuplicates = (read: Member | null): void => {
+  const markDuplicates = (read: Member | null): void => {
     const duplicates = findDuplicates(
       members.flatMap(({ collector }) => fingerprintCluster(collector.records) ?? []),
     );
@@ -127,22 +127,22 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     const comparison = comparisonKey(read.collector.records);
     if (comparison === read.comparison) return;
     read.comparison = comparison;
-    noteDuplicates(read);
+    markDuplicates(read);
   };
 
   /** The maximum age of a response while the cluster is polled on schedule. */
-  const regularMs = ({ tookMs }: Member['lastRound']): number => pollInterval.intervalMs + tookMs + spareMs;
+  const expectedAgeMs = ({ durationMs }: Member['lastRound']): number => pollInterval.intervalMs + durationMs + slackMs;
 
   const createMember = (reader: PveClusterReader, delayMs: number): Member => {
-    const lastRound = { tookMs: 0 };
-    const noteDefect = (error: unknown): void =>
+    const lastRound = { durationMs: 0 };
+    const logInternalError = (error: unknown): void =>
       logger.error('internal error in a polling round', { cluster: reader.key, error });
     const collector = new ClusterCollector(
       reader,
       clock,
       // The time between two updates is the poll interval plus the duration of the round.
-      () => pollInterval.intervalMs + Math.floor(lastRound.tookMs / 1_000) * 1_000,
-      { changed: () => publish(member), internalError: noteDefect },
+      () => pollInterval.intervalMs + Math.floor(lastRound.durationMs / 1_000) * 1_000,
+      { changed: () => publish(member), internalError: logInternalError },
       options.random,
       guestThrottle,
     );
@@ -154,10 +154,10 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       round: async () => {
         const startedMs = clock.monotonicMs();
         const { outcome } = await collector.round();
-        lastRound.tookMs = clock.monotonicMs() - startedMs;
+        lastRound.durationMs = clock.monotonicMs() - startedMs;
         compareIfChanged(member);
         publish(member);
-        pollInterval.note();
+        pollInterval.update();
         return outcome;
       },
     });
@@ -166,16 +166,16 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       collector,
       lists: new CachedReader(reader, clock, {
         intervalMs: () => pollInterval.intervalMs,
-        goodForMs: () => regularMs(lastRound),
-        isOn: () => loop.isOn,
+        maxAgeMs: () => expectedAgeMs(lastRound),
+        isPolling: () => loop.isEnabled,
       }),
       published: records,
       loop,
       lastRound,
-      tasks: new ConfigTasks(),
-      paths: {
+      tasks: new ConfigChangeDetector(),
+      apiClient: {
         key: reader.key,
-        get: (path, deadlineMs) => reader.endpoints.getAside(path, deadlineMs),
+        get: (path, deadlineMs) => reader.endpoints.getWithoutFailover(path, deadlineMs),
       },
       comparison: '',
     };
@@ -184,7 +184,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const members: Member[] = options.readers.map((reader, index) =>
     createMember(
       reader,
-      Math.max(0, index + 1 - atOnce) * Math.min(apartMs, options.pollIntervalMs / options.readers.length),
+      Math.max(0, index + 1 - initialBatchSize) * Math.min(staggerMs, options.pollIntervalMs / options.readers.length),
     ),
   );
   const readers = members.map(({ lists }) => lists);
@@ -199,13 +199,13 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const active = { loops: false, guestConfigs: false };
   const loops = new DelayedRefCount(clock, (on) => {
     active.loops = on;
-    for (const { loop } of members) loop.setOn(on);
+    for (const { loop } of members) loop.setEnabled(on);
   });
   const guestConfigs = new DelayedRefCount(clock, (on) => {
     active.guestConfigs = on;
     for (const { collector } of members) collector.setGuestReadsEnabled(on);
   });
-  const end = ({ collector, loop, lists }: Member): void => {
+  const finish = ({ collector, loop, lists }: Member): void => {
     loop.dispose();
     lists.dispose();
     collector.dispose();
@@ -232,7 +232,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       readers.push(member.lists);
       member.published = emptyRecords();
       publish(member);
-      if (active.loops) member.loop.setOn(true);
+      if (active.loops) member.loop.setEnabled(true);
       if (active.guestConfigs) member.collector.setGuestReadsEnabled(true);
     },
     remove(clusterKey) {
@@ -240,15 +240,15 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       if (member === undefined) return;
       members.splice(members.indexOf(member), 1);
       readers.splice(readers.indexOf(member.lists), 1);
-      end(member);
-      announce(member.published, emptyRecords());
-      noteDuplicates(null);
+      finish(member);
+      emitDelta(member.published, emptyRecords());
+      markDuplicates(null);
     },
     snapshot,
     records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,
     watch(watchOptions) {
-      const handles = [loops.hold(), ...(watchOptions?.guestConfigs === true ? [guestConfigs.hold()] : [])];
+      const handles = [loops.acquire(), ...(watchOptions?.guestConfigs === true ? [guestConfigs.acquire()] : [])];
       return toDisposable(() => {
         for (const handle of handles) handle.dispose();
       });
@@ -259,11 +259,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         collector.records.clusters[0]?.freshness.error === null;
       await Promise.all(
         chosen.map(async (member) => {
-          const joins = member.collector.reader.isBusy;
+          const hasRequestInFlight = member.collector.reader.isBusy;
           // The user may have just changed privileges, which affect what this round reads.
-          await withLimit(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
+          await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
           await member.loop.runNow();
-          if (!joins) return;
+          if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
           await member.collector.settled();
           if (hasFailedPart(member)) await member.loop.runNow();
@@ -274,16 +274,16 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     async ensureFresh(maxAgeMs, waitMs, clusterKey) {
       // A cluster that is polled on schedule does not need an extra round shortly before its next one.
       const isFresh = ({ collector, loop, lastRound }: Member): boolean =>
-        collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isOn ? regularMs(lastRound) : 0);
+        collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs(lastRound) : 0);
       const due = chosenMembers(clusterKey).filter((member) => !isFresh(member));
       const waits = due.flatMap((member) => {
         const { collector, loop } = member;
         const failing = collector.records.clusters[0]?.freshness.error !== null;
         // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
         // caller.
-        const leftMs = waitMs - (loop.underWayMs ?? 0);
+        const remainingMs = waitMs - (loop.inFlightMs ?? 0);
         const run = loop.runIfDue();
-        return failing || leftMs <= 0 ? [] : [{ member, run, leftMs }];
+        return failing || remainingMs <= 0 ? [] : [{ member, run, remainingMs }];
       });
       if (waits.length > 0) await waitTogether(waits, isFresh, clock);
     },
@@ -293,11 +293,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       await member.collector.ensureLocalResources(vmids, waitMs);
       publish(member);
     },
-    noteTasks(clusterKey, result) {
+    recordTasks(clusterKey, result) {
       const member = memberOf(clusterKey);
       if (member === undefined || result.state !== 'read') return;
-      member.collector.localResources.invalidate(member.tasks.take(result.rows));
-      member.collector.metadata.noteTasks(toSeenTasks(result.rows), clock.now());
+      member.collector.localResources.invalidate(member.tasks.detect(result.rows));
+      member.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
     },
     setAcknowledgements(clusterKey, list) {
       const member = memberOf(clusterKey);
@@ -309,7 +309,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       const member = memberOf(clusterKey);
       return member === undefined ? null : readGuestDetail(member.collector, vmid, timeframe, clock);
     },
-    paths: (clusterKey) => memberOf(clusterKey)?.paths ?? null,
+    apiClient: (clusterKey) => memberOf(clusterKey)?.apiClient ?? null,
     guestConfigCache: (clusterKey) => memberOf(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
       const member = memberOf(clusterKey);
@@ -319,7 +319,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       disposed = true;
       loops.dispose();
       guestConfigs.dispose();
-      for (const member of members) end(member);
+      for (const member of members) finish(member);
       changed.dispose();
     },
   };
@@ -329,7 +329,7 @@ interface Wait {
   readonly member: Member;
   readonly run: Promise<void>;
   /** The maximum time to wait for this cluster. */
-  readonly leftMs: number;
+  readonly remainingMs: number;
 }
 
 function hasFailedPart({ collector }: Member): boolean {
@@ -347,23 +347,23 @@ function waitTogether(
   clock: Clock,
 ): Promise<void> {
   return new Promise((resolve) => {
-    const open = new Set(waits);
+    const pending = new Set(waits);
     let grace: Disposable | null = null;
-    const end = (): void => {
+    const finish = (): void => {
       limit.dispose();
       grace?.dispose();
-      open.clear();
+      pending.clear();
       resolve();
     };
-    const limit = clock.setTimeout(end, Math.max(...waits.map(({ leftMs }) => leftMs)));
+    const limit = clock.setTimeout(finish, Math.max(...waits.map(({ remainingMs }) => remainingMs)));
     for (const wait of waits)
       void wait.run.then(() => {
-        if (!open.delete(wait)) return;
-        if (open.size === 0) end();
+        if (!pending.delete(wait)) return;
+        if (pending.size === 0) finish();
         else if (isFresh(wait.member)) {
           grace?.dispose();
-          const isFirst = [...open].some(({ member }) => member.collector.freshness.lastSuccessMs === null);
-          grace = clock.setTimeout(end, isFirst ? firstGraceMs : graceMs);
+          const isFirst = [...pending].some(({ member }) => member.collector.freshness.lastSuccessMs === null);
+          grace = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
         }
       });
   });

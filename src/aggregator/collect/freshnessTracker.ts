@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { moveBy, moveError } from '../model/movedMoments.ts';
+import { shiftBy, shiftError } from '../model/movedMoments.ts';
 
 /** Tracks when a cluster was last read successfully, and its current failure. */
 export class FreshnessTracker {
@@ -57,9 +57,9 @@ export class FreshnessTracker {
 
   /** Shifts the stored timestamps after the system clock was changed. */
   shift(byMs: number): void {
-    const shift = moveBy(byMs);
+    const shift = shiftBy(byMs);
     this.#lastSuccessMs = shift(this.#lastSuccessMs);
-    this.#error = moveError(this.#error, shift);
+    this.#error = shiftError(this.#error, shift);
   }
 
   toRecord(intervalMs: number): Cluster['freshness'] {

@@ -4,7 +4,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { collectMessages } from './collectMessages.ts';
 import { GuestReadThrottle } from './guestPace.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import { createSharedReadSchedule, GuestReader, type SharedReadSchedule } from './guestReader.ts';
+import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestReader.ts';
 
 export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
@@ -43,7 +43,7 @@ export class GuestConfigCache implements Disposable {
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
   readonly #schedule: SharedReadSchedule;
-  readonly #backgroundViews: Pick<GuestReader<unknown>, 'setOn' | 'dispose'>[] = [];
+  readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
 
   constructor({ get, clock, random, throttle = new GuestReadThrottle(), isBusy }: GuestConfigCacheOptions) {
     this.get = get;
@@ -54,33 +54,33 @@ export class GuestConfigCache implements Disposable {
   }
 
   /** Adds a view that is refreshed while the cache is enabled, and disposed of with the cache. */
-  backgroundView<T>(definition: ViewDefinition<T>): GuestReader<T> {
+  backgroundView<T>(definition: ViewDefinition<T>): GuestConfigView<T> {
     const view = this.#createView(definition, this.#throttle, this.#schedule);
     this.#backgroundViews.push(view);
     return view;
   }
 
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
-  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestReader<T> {
+  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestConfigView<T> {
     return this.#createView(definition, throttle, createSharedReadSchedule());
   }
 
   /** Starts or stops refreshing the background views. */
   setEnabled(isEnabled: boolean): void {
-    for (const view of this.#backgroundViews) view.setOn(isEnabled);
+    for (const view of this.#backgroundViews) view.setEnabled(isEnabled);
   }
 
   dispose(): void {
     for (const view of this.#backgroundViews) view.dispose();
   }
 
-  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: SharedReadSchedule): GuestReader<T> {
+  #createView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle, schedule: SharedReadSchedule): GuestConfigView<T> {
     const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
-    const view = new GuestReader<T>({
+    const view = new GuestConfigView<T>({
       clock: this.clock,
       random: this.#random,
-      turns: schedule,
-      rereadMs: refreshAfterMs,
+      schedule,
+      refreshAfterMs,
       changed,
       read: async (path, guest) => {
         const config = await this.get(`${path}/config${currentOnly ? '?current=1' : ''}`);

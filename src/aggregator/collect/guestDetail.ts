@@ -33,16 +33,16 @@ export async function readGuestDetail(
   const resource = records.resources.find((candidate) => candidate.vmid === vmid) ?? null;
   const node = guest?.node ?? null;
   const nodes = new NodeCalls(collector, clock);
-  const own = (path: string): Promise<Part> =>
+  const getGuestPart = (path: string): Promise<Part> =>
     guest === null || node === null
-      ? Promise.resolve(nothing)
+      ? Promise.resolve(emptyPart)
       : nodes.get(node, `/${guest.kind}/${vmid}${path}`);
   const [config, status, load, snapshots, tasks] = await Promise.all([
-    own('/pending'),
-    own('/status/current'),
-    own(`/rrddata?timeframe=${timeframe}&cf=AVERAGE`),
-    own('/snapshot'),
-    node === null ? nothing : readTasks(nodes, vmid, node),
+    getGuestPart('/pending'),
+    getGuestPart('/status/current'),
+    getGuestPart(`/rrddata?timeframe=${timeframe}&cf=AVERAGE`),
+    getGuestPart('/snapshot'),
+    node === null ? emptyPart : readTasks(nodes, vmid, node),
   ]);
   const settings = parsePending(config.data);
   const parsedStatus = pveGuestStatus.safeParse(status.data);
@@ -85,7 +85,7 @@ interface Part {
   readonly error: FleetError | null;
 }
 
-const nothing: Part = { data: undefined, error: null };
+const emptyPart: Part = { data: undefined, error: null };
 
 /** Sends requests that a specific node must handle. */
 class NodeCalls {
@@ -114,13 +114,13 @@ class NodeCalls {
     try {
       return { data: await reader.endpoints.get(`/nodes/${encodeURIComponent(node)}${path}`), error: null };
     } catch (error) {
-      return { data: undefined, error: naming(node, toFleetError(error, this.#clock.now(), null)) };
+      return { data: undefined, error: attributeToNode(node, toFleetError(error, this.#clock.now(), null)) };
     }
   }
 }
 
 /** Adds the node name to a timeout, because the proxying endpoint does not report it. */
-function naming(node: string, error: FleetError): FleetError {
+function attributeToNode(node: string, error: FleetError): FleetError {
   if (error.code !== 'timeout' && error.code !== 'nodeUnreachable') return error;
   return fleetError('nodeUnreachable', collectMessages.nodeNotResponding({ node, reason: error.message }), {
     httpStatus: error.httpStatus,
@@ -133,9 +133,9 @@ function naming(node: string, error: FleetError): FleetError {
  * Reads a guest's tasks from all nodes, because tasks stay on the node that ran them. Offline nodes are skipped
  * without an error, unless the guest is on one.
  */
-async function readTasks(nodes: NodeCalls, vmid: number, own: string): Promise<Part> {
+async function readTasks(nodes: NodeCalls, vmid: number, getGuestPart: string): Promise<Part> {
   const path = `/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`;
-  const parts = await Promise.all([...new Set([own, ...nodes.online])].map((node) => nodes.get(node, path)));
+  const parts = await Promise.all([...new Set([getGuestPart, ...nodes.online])].map((node) => nodes.get(node, path)));
   return {
     data: parts.flatMap(({ data }) => (Array.isArray(data) ? data : [])),
     error: parts.find(({ error }) => error !== null)?.error ?? null,

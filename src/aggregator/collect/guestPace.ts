@@ -6,7 +6,7 @@ const defaultClusterIntervalMs = 40;
 const fleetIntervalMs = 10;
 
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
-const easyLoad = 0.15;
+const slowdownLoad = 0.15;
 
 /** Divides the rate of guest configuration reads among clusters. */
 export class GuestReadThrottle {
@@ -25,12 +25,12 @@ export class GuestReadThrottle {
 
   /** The current minimum interval between two reads for each active cluster. */
   get intervalMs(): number {
-    const slowdown = Math.max(1, this.#load() / easyLoad);
+    const slowdown = Math.max(1, this.#load() / slowdownLoad);
     return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#activeReaders.size * slowdown);
   }
 
   /** Records whether a cluster currently has guests to read. */
-  note(cluster: object, isActive: boolean): void {
+  setActive(cluster: object, isActive: boolean): void {
     if (isActive) this.#activeReaders.add(cluster);
     else this.#activeReaders.delete(cluster);
   }

@@ -26,11 +26,11 @@ interface Entry {
   /** When the guest is due, on the monotonic clock. */
   dueMs: number;
   isKnown: boolean;
-  isTaken: boolean;
+  isInFlight: boolean;
   failures: number;
 }
 
-interface Pause {
+interface Backoff {
   failures: number;
   untilMs: number;
 }
@@ -46,11 +46,11 @@ export class GuestQueue {
   /** Entries that are due, oldest first. */
   readonly #due = new Set<Entry>();
   /** No other entry is due before this time, so scanning can be skipped. */
-  #laterMs = Number.POSITIVE_INFINITY;
+  #nextScanMs = Number.POSITIVE_INFINITY;
   /** Entries that requests are waiting for, in request order. */
   readonly #requested = new Set<Entry>();
   /** Backoffs by node name. The empty name stands for the whole cluster. */
-  readonly #pauses = new Map<string, Pause>();
+  readonly #backoffs = new Map<string, Backoff>();
   #online: ReadonlySet<string> = new Set();
   #isReadable = false;
   #generation = 0;
@@ -67,10 +67,10 @@ export class GuestQueue {
    */
   setGuests(
     guests: readonly PlacedGuest[],
-    place: { readonly online: ReadonlySet<string>; readonly isReadable: boolean },
+    availability: { readonly online: ReadonlySet<string>; readonly isReadable: boolean },
   ): number[] {
-    this.#online = place.online;
-    this.#isReadable = place.isReadable;
+    this.#online = availability.online;
+    this.#isReadable = availability.isReadable;
     const nowMs = this.#clock.monotonicMs();
     const removed: number[] = [];
     this.#generation += 1;
@@ -81,17 +81,17 @@ export class GuestQueue {
         if (entry.guest.node === node) continue;
         entry.guest = { vmid, kind, node };
         entry.failures = 0;
-        entry.isTaken = false;
+        entry.isInFlight = false;
         this.#setDue(entry, nowMs);
       } else {
         if (entry !== undefined) removed.push(vmid);
-        this.#forget(vmid);
+        this.#remove(vmid);
         const added: Entry = {
           guest: { vmid, kind, node },
           generation: this.#generation,
           dueMs: nowMs,
           isKnown: false,
-          isTaken: false,
+          isInFlight: false,
           failures: 0,
         };
         this.#entries.set(vmid, added);
@@ -100,12 +100,12 @@ export class GuestQueue {
     }
     if (this.#entries.size > guests.length)
       for (const [vmid, { generation }] of this.#entries) if (generation !== this.#generation) removed.push(vmid);
-    for (const vmid of removed) if (this.#entries.get(vmid)?.generation !== this.#generation) this.#forget(vmid);
+    for (const vmid of removed) if (this.#entries.get(vmid)?.generation !== this.#generation) this.#remove(vmid);
     return removed;
   }
 
   /** Makes a guest due because its configuration may have changed. */
-  makeDue(vmid: number): void {
+  invalidate(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined) this.#setDue(entry, Math.min(entry.dueMs, this.#clock.monotonicMs()));
   }
@@ -127,96 +127,96 @@ export class GuestQueue {
    * be attempted now are dropped.
    */
   take(which: 'asked' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
-    const isPossible = (entry: Entry): boolean =>
-      !entry.isTaken && entry.dueMs <= nowMs && this.#canReach(entry, nowMs);
+    const canStart = (entry: Entry): boolean =>
+      !entry.isInFlight && entry.dueMs <= nowMs && this.#canReach(entry, nowMs);
     for (const entry of this.#requested) {
-      if (isPossible(entry)) return this.#taken(entry);
-      if (!entry.isTaken) this.#requested.delete(entry);
+      if (canStart(entry)) return this.#markInFlight(entry);
+      if (!entry.isInFlight) this.#requested.delete(entry);
     }
     if (which === 'asked' || !mayTakeDue) return null;
-    this.#gatherDue(nowMs);
-    for (const entry of this.#due) if (isPossible(entry)) return this.#taken(entry);
+    this.#collectDue(nowMs);
+    for (const entry of this.#due) if (canStart(entry)) return this.#markInFlight(entry);
     return null;
   }
 
   /** Returns when the next guest becomes due. Guests on unavailable nodes are reconsidered with the next guest list. */
   nextDueMs(nowMs: number): number | null {
     if (!this.#isReadable) return null;
-    this.#gatherDue(nowMs);
-    let next = this.#laterMs;
+    this.#collectDue(nowMs);
+    let next = this.#nextScanMs;
     for (const entry of this.#due) {
-      if (entry.isTaken || !this.#online.has(entry.guest.node)) continue;
-      next = Math.min(next, Math.max(this.#pauseOf(entry.guest.node), this.#pauseOf(''), nowMs));
+      if (entry.isInFlight || !this.#online.has(entry.guest.node)) continue;
+      next = Math.min(next, Math.max(this.#backoffEndMs(entry.guest.node), this.#backoffEndMs(''), nowMs));
       if (next === nowMs) break;
     }
     return next === Number.POSITIVE_INFINITY ? null : next;
   }
 
   /** Schedules the next read. Returns `false` if the guest migrated or was removed during the request. */
-  noteRead({ guest }: QueuedGuest, againMs: number): boolean {
-    this.#pauses.delete(guest.node);
-    this.#pauses.delete('');
+  recordSuccess({ guest }: QueuedGuest, refreshAfterMs: number): boolean {
+    this.#backoffs.delete(guest.node);
+    this.#backoffs.delete('');
     const entry = this.#entries.get(guest.vmid);
     if (entry?.guest !== guest) return false;
-    entry.isTaken = false;
+    entry.isInFlight = false;
     this.#requested.delete(entry);
     entry.isKnown = true;
     entry.failures = 0;
     // Add jitter, so that guests that were read together do not stay in lockstep.
-    this.#setDue(entry, this.#clock.monotonicMs() + againMs * (0.9 + 0.2 * this.#random()));
+    this.#setDue(entry, this.#clock.monotonicMs() + refreshAfterMs * (0.9 + 0.2 * this.#random()));
     return true;
   }
 
   /** @param backoffMs returns the backoff after a number of consecutive failures. */
-  noteFailure(
+  recordFailure(
     { guest }: QueuedGuest,
     scope: FailureScope,
-    pauseMs: (failures: number, scope: FailureScope) => number,
+    backoffMs: (failures: number, scope: FailureScope) => number,
   ): void {
     const nowMs = this.#clock.monotonicMs();
     if (scope !== 'guest') {
       const name = scope === 'node' ? guest.node : '';
-      const pause = this.#pauses.get(name) ?? { failures: 0, untilMs: 0 };
+      const backoff = this.#backoffs.get(name) ?? { failures: 0, untilMs: 0 };
       // Requests that fail together count as one failure.
-      if (pause.untilMs <= nowMs) {
-        pause.failures += 1;
-        pause.untilMs = nowMs + pauseMs(pause.failures, scope);
+      if (backoff.untilMs <= nowMs) {
+        backoff.failures += 1;
+        backoff.untilMs = nowMs + backoffMs(backoff.failures, scope);
       }
-      this.#pauses.set(name, pause);
+      this.#backoffs.set(name, backoff);
     }
     const entry = this.#entries.get(guest.vmid);
     if (entry?.guest !== guest) return;
-    entry.isTaken = false;
+    entry.isInFlight = false;
     this.#requested.delete(entry);
     entry.failures += 1;
-    this.#setDue(entry, nowMs + pauseMs(entry.failures, 'guest'));
+    this.#setDue(entry, nowMs + backoffMs(entry.failures, 'guest'));
   }
 
   #setDue(entry: Entry, dueMs: number): void {
     entry.dueMs = dueMs;
     this.#due.delete(entry);
     if (dueMs <= this.#clock.monotonicMs()) this.#due.add(entry);
-    else this.#laterMs = Math.min(this.#laterMs, dueMs);
+    else this.#nextScanMs = Math.min(this.#nextScanMs, dueMs);
   }
 
   /** Scans all entries only when at least one has become due. */
-  #gatherDue(nowMs: number): void {
-    if (nowMs < this.#laterMs) return;
-    this.#laterMs = Number.POSITIVE_INFINITY;
+  #collectDue(nowMs: number): void {
+    if (nowMs < this.#nextScanMs) return;
+    this.#nextScanMs = Number.POSITIVE_INFINITY;
     const due: Entry[] = [];
     for (const entry of this.#entries.values()) {
-      if (entry.dueMs > nowMs) this.#laterMs = Math.min(this.#laterMs, entry.dueMs);
+      if (entry.dueMs > nowMs) this.#nextScanMs = Math.min(this.#nextScanMs, entry.dueMs);
       else if (!this.#due.has(entry)) due.push(entry);
     }
     for (const entry of due.sort((a, b) => a.dueMs - b.dueMs)) this.#due.add(entry);
   }
 
-  #taken(entry: Entry): QueuedGuest {
-    entry.isTaken = true;
+  #markInFlight(entry: Entry): QueuedGuest {
+    entry.isInFlight = true;
     return { guest: entry.guest, wasRequested: this.#requested.has(entry) };
   }
 
-  #forget(vmid: number): void {
+  #remove(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined) {
       this.#requested.delete(entry);
@@ -229,12 +229,12 @@ export class GuestQueue {
     return (
       this.#isReadable &&
       this.#online.has(guest.node) &&
-      this.#pauseOf(guest.node) <= nowMs &&
-      this.#pauseOf('') <= nowMs
+      this.#backoffEndMs(guest.node) <= nowMs &&
+      this.#backoffEndMs('') <= nowMs
     );
   }
 
-  #pauseOf(name: string): number {
-    return this.#pauses.get(name)?.untilMs ?? 0;
+  #backoffEndMs(name: string): number {
+    return this.#backoffs.get(name)?.untilMs ?? 0;
   }
 }

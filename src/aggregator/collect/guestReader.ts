@@ -4,7 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { GuestReadThrottle } from './guestPace.ts';
 import { type FailureScope, GuestQueue, type PlacedGuest, type QueuedGuest } from './guestQueue.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 /** One view of the guest configuration cache: a cached value per guest, refreshed at a limited rate. */
 
@@ -14,7 +14,7 @@ export interface CachedGuestValue<T> {
   readonly readAtMs: number;
 }
 
-export interface GuestReaderOptions<T> {
+export interface GuestConfigViewOptions<T> {
   /** Reads the value for one guest, or rejects. @param path `/nodes/{node}/{qemu|lxc}/{vmid}` */
   readonly read: (path: string, guest: PlacedGuest) => Promise<T>;
   readonly clock: Clock;
@@ -22,9 +22,9 @@ export interface GuestReaderOptions<T> {
   /** Called after a batch of values was updated. */
   readonly changed: () => void;
   /** The approximate time after which a guest is read again. */
-  readonly rereadMs: number | ((value: T) => number);
+  readonly refreshAfterMs: number | ((value: T) => number);
   /** Shared by the background views of one cluster. */
-  readonly turns?: SharedReadSchedule;
+  readonly schedule?: SharedReadSchedule;
 }
 
 /**
@@ -43,7 +43,7 @@ export function createSharedReadSchedule(isBusy: () => boolean = () => false): S
 }
 
 /** Where guests can currently be read. */
-export interface GuestPlaces {
+export interface ClusterAvailability {
   /** The names of the online nodes. */
   readonly online: ReadonlySet<string>;
   /** Whether the cluster is reachable. */
@@ -54,27 +54,27 @@ export interface GuestPlaces {
 const inFlightLimit = 4;
 
 /** The backoff after failures of one guest, and of a node or the cluster. */
-const guestPause = { baseMs: 30_000, maxMs: 30 * 60_000 };
-const placePause = { baseMs: 15_000, maxMs: 5 * 60_000 };
+const guestBackoff = { baseMs: 30_000, maxMs: 30 * 60_000 };
+const nodeBackoff = { baseMs: 15_000, maxMs: 5 * 60_000 };
 
 /** In a large fleet, reads are aligned to a common tick, because a request costs more CPU alone than in a batch. */
-const beatMs = 250;
+const tickMs = 250;
 
 /** How long updates are batched before listeners are notified. */
-const gatherMs = 300;
+const notifyDelayMs = 300;
 
 /**
  * Caches one value per guest. While enabled, it refreshes due guests a few at a time. Requested guests are read even
  * while it is disabled. A failed read keeps the previous value.
  */
-export class GuestReader<T> implements Disposable {
-  readonly #options: GuestReaderOptions<T>;
+export class GuestConfigView<T> implements Disposable {
+  readonly #options: GuestConfigViewOptions<T>;
   readonly #queue: GuestQueue;
-  readonly #turns: SharedReadSchedule;
+  readonly #schedule: SharedReadSchedule;
   readonly #entries = new Map<number, CachedGuestValue<T>>();
-  readonly #idleWaits = new Set<() => void>();
-  readonly #catchingUp = new Set<() => void>();
-  #on = false;
+  readonly #requestWaiters = new Set<() => void>();
+  readonly #idleWaiters = new Set<() => void>();
+  #isEnabled = false;
   #inFlight = 0;
   #lastStartMs = Number.NEGATIVE_INFINITY;
   #timer: Disposable | null = null;
@@ -83,10 +83,10 @@ export class GuestReader<T> implements Disposable {
   /** Shared by all clusters. */
   throttle = new GuestReadThrottle();
 
-  constructor(options: GuestReaderOptions<T>) {
+  constructor(options: GuestConfigViewOptions<T>) {
     this.#options = options;
     this.#queue = new GuestQueue(options.clock, options.random);
-    this.#turns = options.turns ?? createSharedReadSchedule();
+    this.#schedule = options.schedule ?? createSharedReadSchedule();
   }
 
   /** The cached values by VMID. */
@@ -95,21 +95,21 @@ export class GuestReader<T> implements Disposable {
   }
 
   /** Starts or stops refreshing due guests. */
-  setOn(on: boolean): void {
-    this.#on = on;
+  setEnabled(isEnabled: boolean): void {
+    this.#isEnabled = isEnabled;
     this.#pump();
   }
 
   /** Replaces the list of guests that this view covers. */
-  note(guests: readonly PlacedGuest[], places: GuestPlaces): void {
-    const removed = this.#queue.setGuests(guests, places);
+  setGuests(guests: readonly PlacedGuest[], availability: ClusterAvailability): void {
+    const removed = this.#queue.setGuests(guests, availability);
     for (const vmid of removed) this.#entries.delete(vmid);
     this.#pump();
   }
 
   /** Schedules these guests to be read again. */
-  noteChanged(vmids: Iterable<number>): void {
-    for (const vmid of vmids) this.#queue.makeDue(vmid);
+  invalidate(vmids: Iterable<number>): void {
+    for (const vmid of vmids) this.#queue.invalidate(vmid);
     this.#pump();
   }
 
@@ -117,46 +117,46 @@ export class GuestReader<T> implements Disposable {
    * Reads those of the guests that are missing or stale. Resolves when all were attempted or the timeout expires.
    * Responses that arrive later are still cached.
    */
-  async ensure(vmids: Iterable<number>, limitMs: number): Promise<void> {
+  async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     for (const vmid of vmids) this.#queue.request(vmid);
     this.#pump();
-    const tried = new Promise<void>((resolve) => {
+    const attempted = new Promise<void>((resolve) => {
       if (!this.#hasRequests) resolve();
-      else this.#idleWaits.add(resolve);
+      else this.#requestWaiters.add(resolve);
     });
-    await withLimit(tried, this.#options.clock, limitMs);
+    await waitWithTimeout(attempted, this.#options.clock, timeoutMs);
   }
 
   /** Resolves when all due guests were attempted or the timeout expires. */
-  async caughtUp(limitMs: number): Promise<void> {
-    const tried = new Promise<void>((resolve) => {
-      if (this.#isReading) this.#catchingUp.add(resolve);
+  async waitUntilIdle(timeoutMs: number): Promise<void> {
+    const attempted = new Promise<void>((resolve) => {
+      if (this.#isReading) this.#idleWaiters.add(resolve);
       else resolve();
     });
-    await withLimit(tried, this.#options.clock, limitMs);
+    await waitWithTimeout(attempted, this.#options.clock, timeoutMs);
   }
 
   dispose(): void {
     this.#disposed = true;
-    this.throttle.note(this, false);
+    this.throttle.setActive(this, false);
     this.#timer?.dispose();
     this.#notifyTimer?.dispose();
-    this.#endWaits();
-    this.#endCatchingUp();
+    this.#releaseRequestWaiters();
+    this.#releaseIdleWaiters();
   }
 
   get #hasRequests(): boolean {
     return !this.#disposed && this.#queue.hasRequests;
   }
 
-  #endWaits(): void {
-    for (const resolve of this.#idleWaits) resolve();
-    this.#idleWaits.clear();
+  #releaseRequestWaiters(): void {
+    for (const resolve of this.#requestWaiters) resolve();
+    this.#requestWaiters.clear();
   }
 
-  #endCatchingUp(): void {
-    for (const resolve of this.#catchingUp) resolve();
-    this.#catchingUp.clear();
+  #releaseIdleWaiters(): void {
+    for (const resolve of this.#idleWaiters) resolve();
+    this.#idleWaiters.clear();
   }
 
   /** Starts all reads that are allowed now, and sets a timer for the next one. */
@@ -168,21 +168,21 @@ export class GuestReader<T> implements Disposable {
     const { intervalMs } = this.throttle;
     while (this.#inFlight < inFlightLimit) {
       const next = this.#queue.take(
-        this.#on ? 'all' : 'asked',
+        this.#isEnabled ? 'all' : 'asked',
         nowMs,
         nowMs >= this.#nextStartMs(intervalMs, nowMs),
       );
       if (next === null) break;
       if (!next.wasRequested) {
         this.#lastStartMs = nowMs;
-        this.#turns.lastStartMs = nowMs;
+        this.#schedule.lastStartMs = nowMs;
       }
       void this.#read(next);
     }
-    if (!this.#hasRequests) this.#endWaits();
-    if (this.#catchingUp.size > 0 && !this.#isReading) this.#endCatchingUp();
-    const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
-    this.throttle.note(this, dueMs !== null && dueMs <= nowMs + intervalMs);
+    if (!this.#hasRequests) this.#releaseRequestWaiters();
+    if (this.#idleWaiters.size > 0 && !this.#isReading) this.#releaseIdleWaiters();
+    const dueMs = this.#isEnabled ? this.#queue.nextDueMs(nowMs) : null;
+    this.throttle.setActive(this, dueMs !== null && dueMs <= nowMs + intervalMs);
     if (dueMs === null || this.#inFlight >= inFlightLimit) return;
     const atMs = Math.max(dueMs, this.#nextStartMs(intervalMs, nowMs));
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
@@ -190,32 +190,32 @@ export class GuestReader<T> implements Disposable {
 
   /** Returns when the next background read may start, on the monotonic clock. */
   #nextStartMs(intervalMs: number, nowMs: number): number {
-    const atMs = Math.max(this.#lastStartMs + intervalMs, this.#turns.lastStartMs + intervalMs / 2);
-    if (intervalMs < 2 * beatMs) return atMs;
-    const onBeatMs = Math.round(atMs / beatMs) * beatMs;
+    const atMs = Math.max(this.#lastStartMs + intervalMs, this.#schedule.lastStartMs + intervalMs / 2);
+    if (intervalMs < 2 * tickMs) return atMs;
+    const alignedMs = Math.round(atMs / tickMs) * tickMs;
     // A concurrent request would open a second connection, which costs as much as ten requests. Wait, but for at most
     // one interval.
-    const waits =
-      nowMs >= onBeatMs && nowMs < onBeatMs + intervalMs && (this.#inFlight > 0 || this.#turns.isBusy());
-    return waits ? (Math.floor(nowMs / beatMs) + 1) * beatMs : onBeatMs;
+    const shouldWait =
+      nowMs >= alignedMs && nowMs < alignedMs + intervalMs && (this.#inFlight > 0 || this.#schedule.isBusy());
+    return shouldWait ? (Math.floor(nowMs / tickMs) + 1) * tickMs : alignedMs;
   }
 
   async #read(task: QueuedGuest): Promise<void> {
     this.#inFlight += 1;
-    const { clock, read, rereadMs } = this.#options;
+    const { clock, read, refreshAfterMs } = this.#options;
     const { guest } = task;
     try {
       const path = `/nodes/${encodeURIComponent(guest.node)}/${guest.kind}/${guest.vmid}`;
       const value = await read(path, guest);
       // Do not restore a guest that was removed during the request.
-      if (this.#queue.noteRead(task, typeof rereadMs === 'number' ? rereadMs : rereadMs(value))) {
+      if (this.#queue.recordSuccess(task, typeof refreshAfterMs === 'number' ? refreshAfterMs : refreshAfterMs(value))) {
         this.#entries.set(guest.vmid, { value, readAtMs: clock.now() });
         this.scheduleNotification();
       }
     } catch (error) {
-      this.#queue.noteFailure(task, scopeOf(error), (failures, scope) =>
+      this.#queue.recordFailure(task, scopeOf(error), (failures, scope) =>
         backoffDelayMs(failures, {
-          ...(scope === 'guest' ? guestPause : placePause),
+          ...(scope === 'guest' ? guestBackoff : nodeBackoff),
           random: this.#options.random,
         }),
       );
@@ -234,12 +234,12 @@ export class GuestReader<T> implements Disposable {
     this.#notifyTimer ??= this.#options.clock.setTimeout(() => {
       this.#notifyTimer = null;
       if (!this.#isReading) this.#options.changed();
-    }, gatherMs);
+    }, notifyDelayMs);
   }
 
   get #isReading(): boolean {
     const nowMs = this.#options.clock.monotonicMs();
-    const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
+    const dueMs = this.#isEnabled ? this.#queue.nextDueMs(nowMs) : null;
     return this.#inFlight > 0 || (dueMs !== null && dueMs <= nowMs + this.throttle.intervalMs);
   }
 }

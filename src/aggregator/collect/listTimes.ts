@@ -9,49 +9,49 @@ import type { ListTiming } from '../collector.ts';
  * One slow response must not make a fast cluster look slow. It raises the typical duration to at most twice the
  * previous value, or twice this minimum.
  */
-const quickMs = 50;
+const minTypicalMs = 50;
 
 /** After a failure that took this long, other callers do not wait for the retry. */
 const slowFailureMs = 400;
 
 /** The timeout is this multiple of the last duration. */
-const usualTimes = 3;
+const deadlineFactor = 3;
 
 /**
  * The maximum timeout as a multiple of the configured one. The limit is lower when the whole cluster is unresponsive,
  * because a long wait would delay noticing its recovery.
  */
-const longestOfList = 6;
-const longestOfCluster = 2;
+const maxListFactor = 6;
+const maxClusterFactor = 2;
 
 /** A longer timeout applies only if it is configured. */
-const longestMs = 30_000;
+const maxDeadlineMs = 30_000;
 
 /** How many consecutive timeouts an unresponsive cluster has before its timeout is extended. */
-const silentBefore = 2;
+const timeoutsBeforeExtension = 2;
 
 /** The outcome of one list request. */
 export interface ListOutcome {
   /** `null` on success. */
   readonly error: FleetError | null;
   /** False if the duration does not predict the next one: for the first response, and after a failover. */
-  readonly isUsual: boolean;
+  readonly isRepresentative: boolean;
   /** Whether other lists got responses in the meantime. */
-  readonly othersAnswered: boolean;
+  readonly othersResponded: boolean;
 }
 
 /** Tracks the response times and timeouts of one cluster's lists. */
-export class ListTimes {
+export class ListTimings {
   readonly #clock: Clock;
   readonly #callDeadlineMs: number;
-  readonly #usual = new Map<PveListName, number>();
+  readonly #typical = new Map<PveListName, number>();
   /** When each in-flight request was sent, on the monotonic clock. */
-  readonly #underWay = new Map<PveListName, number>();
+  readonly #inFlight = new Map<PveListName, number>();
   readonly #slowFailures = new Map<PveListName, FleetError>();
   /** Timeouts that exceed the configured one. */
   readonly #extended = new Map<PveListName, number>();
   /** Consecutive timeouts during which no list got a response. */
-  readonly #silent = new Map<PveListName, number>();
+  readonly #timeoutCounts = new Map<PveListName, number>();
 
   /** @param callDeadlineMs the configured timeout. */
   constructor(clock: Clock, callDeadlineMs: number) {
@@ -61,7 +61,7 @@ export class ListTimes {
 
   /** Whether any request is in flight. */
   get isBusy(): boolean {
-    return this.#underWay.size > 0;
+    return this.#inFlight.size > 0;
   }
 
   /** Returns the current timeout for a list: the configured one, or more if the list is typically slow. */
@@ -71,50 +71,50 @@ export class ListTimes {
 
   /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
   timing(list: PveListName, clusterFailure: FleetError | null): ListTiming {
-    const sentMs = this.#underWay.get(list);
+    const sentMs = this.#inFlight.get(list);
     const slow = this.#slowFailures.get(list);
     return {
-      usualMs: this.#usual.get(list) ?? null,
+      typicalMs: this.#typical.get(list) ?? null,
       slowFailure: slow ?? [...this.#slowFailures.values()].find((error) => error === clusterFailure) ?? null,
-      underWayMs: sentMs === undefined ? null : this.#clock.monotonicMs() - sentMs,
+      inFlightMs: sentMs === undefined ? null : this.#clock.monotonicMs() - sentMs,
     };
   }
 
   start(list: PveListName): void {
-    this.#underWay.set(list, this.#clock.monotonicMs());
+    this.#inFlight.set(list, this.#clock.monotonicMs());
   }
 
   end(list: PveListName, outcome: ListOutcome): void {
     const nowMs = this.#clock.monotonicMs();
-    const tookMs = nowMs - (this.#underWay.get(list) ?? nowMs);
-    this.#underWay.delete(list);
-    const { error, isUsual } = outcome;
-    if (error !== null && tookMs >= slowFailureMs) this.#slowFailures.set(list, error);
+    const durationMs = nowMs - (this.#inFlight.get(list) ?? nowMs);
+    this.#inFlight.delete(list);
+    const { error, isRepresentative } = outcome;
+    if (error !== null && durationMs >= slowFailureMs) this.#slowFailures.set(list, error);
     else this.#slowFailures.delete(list);
-    if (error?.code === 'timeout') this.#giveMoreTime(list, outcome.othersAnswered);
-    if (error !== null || !isUsual) return;
-    const usualMs = this.#usual.get(list) ?? tookMs;
-    this.#usual.set(list, Math.min(tookMs, 2 * Math.max(quickMs, usualMs)));
-    this.#silent.delete(list);
+    if (error?.code === 'timeout') this.#extendAfterTimeout(list, outcome.othersResponded);
+    if (error !== null || !isRepresentative) return;
+    const typicalMs = this.#typical.get(list) ?? durationMs;
+    this.#typical.set(list, Math.min(durationMs, 2 * Math.max(minTypicalMs, typicalMs)));
+    this.#timeoutCounts.delete(list);
     // A single fast response at most halves the timeout.
-    this.#extend(list, Math.max(usualTimes * tookMs, this.deadlineMs(list) / 2), longestOfList);
+    this.#extend(list, Math.max(deadlineFactor * durationMs, this.deadlineMs(list) / 2), maxListFactor);
   }
 
   /** Clears the failures of all lists after the cluster has recovered. */
-  forgetFailures(): void {
+  clearFailures(): void {
     this.#slowFailures.clear();
   }
 
-  #giveMoreTime(list: PveListName, othersAnswered: boolean): void {
-    const silent = othersAnswered ? 0 : (this.#silent.get(list) ?? 0) + 1;
-    this.#silent.set(list, silent);
-    if (othersAnswered) this.#extend(list, 2 * this.deadlineMs(list), longestOfList);
-    else if (silent >= silentBefore) this.#extend(list, 2 * this.deadlineMs(list), longestOfCluster);
+  #extendAfterTimeout(list: PveListName, othersResponded: boolean): void {
+    const timeouts = othersResponded ? 0 : (this.#timeoutCounts.get(list) ?? 0) + 1;
+    this.#timeoutCounts.set(list, timeouts);
+    if (othersResponded) this.#extend(list, 2 * this.deadlineMs(list), maxListFactor);
+    else if (timeouts >= timeoutsBeforeExtension) this.#extend(list, 2 * this.deadlineMs(list), maxClusterFactor);
   }
 
-  #extend(list: PveListName, desiredMs: number, longest: number): void {
+  #extend(list: PveListName, desiredMs: number, maxFactor: number): void {
     // Timers require whole milliseconds.
-    const deadlineMs = Math.ceil(Math.min(desiredMs, longest * this.#callDeadlineMs, longestMs));
+    const deadlineMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#callDeadlineMs, maxDeadlineMs));
     if (deadlineMs > this.#callDeadlineMs) this.#extended.set(list, deadlineMs);
     else this.#extended.delete(list);
   }

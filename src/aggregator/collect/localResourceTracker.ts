@@ -7,9 +7,9 @@ import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/gu
 import type { KnownLocalResources } from '../model/tieRecords.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import type { GuestReader } from './guestReader.ts';
+import type { GuestConfigView } from './guestReader.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 const refreshAfterMs = 30 * 60_000;
 
@@ -18,7 +18,7 @@ const refreshAfterMs = 30 * 60_000;
  * while a storage alarm may affect them.
  */
 export class LocalResourceTracker implements Disposable {
-  readonly #configs: GuestReader<ConfiguredLocalResources>;
+  readonly #configs: GuestConfigView<ConfiguredLocalResources>;
   readonly #replicas: ReplicationPoller;
   readonly #clock: Clock;
   #guests: readonly Guest[] = [];
@@ -50,7 +50,7 @@ export class LocalResourceTracker implements Disposable {
 
   /** Starts or stops polling replication jobs. Configurations are refreshed while the cache is enabled. */
   pollReplication(isEnabled: boolean): void {
-    this.#replicas.setOn(isEnabled);
+    this.#replicas.setEnabled(isEnabled);
   }
 
   /** Selects the guests to track from the cluster's latest records. */
@@ -61,7 +61,7 @@ export class LocalResourceTracker implements Disposable {
     this.#onlineNodes = online;
     this.#replicas.setReadable(isReadable);
     const atRisk = new Set(storages.flatMap(nodesAtRisk));
-    this.#configs.note(
+    this.#configs.setGuests(
       guests.filter((guest) => isTracked(guest, atRisk)),
       { online, isReadable },
     );
@@ -69,7 +69,7 @@ export class LocalResourceTracker implements Disposable {
 
   /** Schedules these guests to be read again, because their configurations may have changed. */
   invalidate(vmids: Iterable<number>): void {
-    this.#configs.noteChanged(vmids);
+    this.#configs.invalidate(vmids);
   }
 
   /**
@@ -77,7 +77,7 @@ export class LocalResourceTracker implements Disposable {
    * arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
-    await withLimit(
+    await waitWithTimeout(
       Promise.all([this.#configs.ensure(vmids, timeoutMs), this.#replicas.ensure()]),
       this.#clock,
       timeoutMs,

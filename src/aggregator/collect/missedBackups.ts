@@ -21,8 +21,8 @@ export async function missedBackups(
   guests: readonly PlacedGuest[],
   get: (path: string) => Promise<unknown>,
 ): Promise<Pick<FailedBackup, 'guests' | 'mayBeFewer'> | null> {
-  const own = log?.choice ?? null;
-  const choices = own === null ? await scheduledChoices(node, status ?? '', get) : [own];
+  const logged = log?.choice ?? null;
+  const choices = logged === null ? await scheduledChoices(node, status ?? '', get) : [logged];
   const missed = guests.flatMap((guest) => {
     const reason = log?.guests.get(guest.vmid);
     const isDue = guest.node === node && choices.some((choice) => isChosen(choice, guest));
@@ -30,7 +30,7 @@ export async function missedBackups(
       ? []
       : [{ vmid: guest.vmid, reason: reason ?? status ?? '' }];
   });
-  return missed.length === 0 || choices.length === 0 ? null : { guests: missed, mayBeFewer: own === null };
+  return missed.length === 0 || choices.length === 0 ? null : { guests: missed, mayBeFewer: logged === null };
 }
 
 /**

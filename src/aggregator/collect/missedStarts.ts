@@ -4,22 +4,22 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { stopsGuest } from '../../contract/model/unaskedStop.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { configuredParts } from '../../pve/guestParts.ts';
-import type { SeenTask } from '../history/historyStore.ts';
-import { toSeenTasks } from '../history/taskEvents.ts';
+import type { ClusterTask } from '../history/historyStore.ts';
+import { toClusterTasks } from '../history/taskEvents.ts';
 import { collectMessages } from './collectMessages.ts';
 import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import type { GuestReader } from './guestReader.ts';
+import type { GuestConfigView } from './guestReader.ts';
 
 /** How long a node may take to start its guests after booting, including their start delays. */
-const startingS = 10 * 60;
+const bootGraceS = 10 * 60;
 
 /**
  * A missed guest is rechecked often, because its setting may have been changed. Any other guest can only become
  * missed after it runs or its node reboots, which triggers a recheck. The longer interval covers changes that
  * happened while polling was off.
  */
-const rereadMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
+const refreshAfterMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
 
 /** How many recent tasks are searched. Most of them are backups and consoles. */
 const taskLimit = 200;
@@ -28,22 +28,22 @@ const taskLimit = 200;
 const startsGuest = /^(?:qm|vz)(?:start|resume)$/;
 
 /** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
-const leavesOff = (type: string): boolean => stopsGuest.test(type) && type !== 'vzdump';
+const isDeliberateStop = (type: string): boolean => stopsGuest.test(type) && type !== 'vzdump';
 
 /**
  * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node
  * booted. Only stopped guests that HA does not manage are checked.
  */
-export class MissedStarts {
+export class MissedStartDetector {
   readonly #cache: GuestConfigCache;
-  readonly #view: GuestReader<boolean>;
+  readonly #view: GuestConfigView<boolean>;
   /** The boot time of each online node, in epoch milliseconds. */
-  #startedMs: ReadonlyMap<string, number> = new Map();
+  #bootTimes: ReadonlyMap<string, number> = new Map();
 
   constructor(cache: GuestConfigCache) {
     this.#cache = cache;
     this.#view = cache.backgroundView<boolean>({
-      refreshAfterMs: (isMissed) => (isMissed ? rereadMs.missed : rereadMs.fine),
+      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.fine),
       derive: (config, guest) => this.#isMissed(config, guest),
     });
   }
@@ -56,27 +56,27 @@ export class MissedStarts {
   }
 
   /** Selects the guests to check from the cluster's latest records. */
-  note({ clusters, nodes, guests }: FleetRecords): void {
+  update({ clusters, nodes, guests }: FleetRecords): void {
     const nowMs = this.#cache.clock.now();
-    const before = this.#startedMs;
-    this.#startedMs = new Map(nodes.flatMap((node) => startOf(node, nowMs)));
+    const before = this.#bootTimes;
+    this.#bootTimes = new Map(nodes.flatMap((node) => bootTimeOf(node, nowMs)));
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const seesTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
-    const off = guests.filter(
-      (guest): guest is Guest & PlacedGuest => seesTasks && this.#isOfInterest(guest),
+    const stopped = guests.filter(
+      (guest): guest is Guest & PlacedGuest => seesTasks && this.#isCandidate(guest),
     );
-    this.#view.note(off, {
-      online: new Set(this.#startedMs.keys()),
+    this.#view.setGuests(stopped, {
+      online: new Set(this.#bootTimes.keys()),
       isReadable: clusters[0]?.freshness.error === null,
     });
     // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
     const hasRestarted = (node: string): boolean =>
-      (this.#startedMs.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) > startingS * 500;
-    const again = off.filter(({ node }) => hasRestarted(node));
-    if (again.length > 0) this.#view.noteChanged(again.map(({ vmid }) => vmid));
+      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) > bootGraceS * 500;
+    const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
+    if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
   }
 
-  #isOfInterest({ status, template, lock, haManaged, kind, node }: Guest): boolean {
+  #isCandidate({ status, template, lock, haManaged, kind, node }: Guest): boolean {
     return (
       status === 'stopped' &&
       !template &&
@@ -84,7 +84,7 @@ export class MissedStarts {
       haManaged === 'notManaged' &&
       kind !== 'unknown' &&
       node !== null &&
-      this.#startedMs.has(node)
+      this.#bootTimes.has(node)
     );
   }
 
@@ -92,34 +92,34 @@ export class MissedStarts {
     const configured = configuredParts(kind, config);
     if (configured === null) return null;
     if (!configured.startsOnBoot) return false;
-    const startedMs = this.#startedMs.get(node) ?? 0;
+    const bootedAtMs = this.#bootTimes.get(node) ?? 0;
     // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
-    let newest: SeenTask | null = null;
-    for (const each of new Set([node, ...this.#startedMs.keys()])) {
-      const found = await this.#newestTask(each, vmid).catch((error: unknown) => {
+    let newest: ClusterTask | null = null;
+    for (const taskNode of new Set([node, ...this.#bootTimes.keys()])) {
+      const found = await this.#newestTask(taskNode, vmid).catch((error: unknown) => {
         // Wrap errors from other nodes, so that only this guest backs off and not its whole node.
-        throw each === node ? error : new Error(`could not read the tasks of ${each}`, { cause: error });
+        throw taskNode === node ? error : new Error(`could not read the tasks of ${taskNode}`, { cause: error });
       });
       if (found !== null && found.startMs > (newest?.startMs ?? 0)) newest = found;
-      if (newest !== null && newest.startMs > startedMs && leavesOff(newest.type)) return false;
+      if (newest !== null && newest.startMs > bootedAtMs && isDeliberateStop(newest.type)) return false;
     }
     // Without any start or stop task, the log is too short to show whether the guest was stopped on purpose.
     return newest !== null;
   }
 
   /** Returns the newest task on a node that started or stopped a guest. */
-  async #newestTask(node: string, vmid: number): Promise<SeenTask | null> {
+  async #newestTask(node: string, vmid: number): Promise<ClusterTask | null> {
     const rows = await this.#cache.get(
       `/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`,
     );
     if (!Array.isArray(rows))
       throw new HttpFailure('unexpectedShape', '', collectMessages.malformedTaskList());
-    return toSeenTasks(rows)
-      .filter(({ type }) => startsGuest.test(type) || leavesOff(type))
-      .reduce<SeenTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
+    return toClusterTasks(rows)
+      .filter(({ type }) => startsGuest.test(type) || isDeliberateStop(type))
+      .reduce<ClusterTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
   }
 }
 
-function startOf({ name, online, uptimeS }: ClusterNode, nowMs: number): [string, number][] {
-  return online === true && uptimeS !== null && uptimeS >= startingS ? [[name, nowMs - uptimeS * 1000]] : [];
+function bootTimeOf({ name, online, uptimeS }: ClusterNode, nowMs: number): [string, number][] {
+  return online === true && uptimeS !== null && uptimeS >= bootGraceS ? [[name, nowMs - uptimeS * 1000]] : [];
 }

@@ -12,7 +12,7 @@ export interface AdaptivePollIntervalOptions {
 const maxPollingShare = 0.6;
 
 /** Each cluster is polled at least this often, regardless of load. */
-const longestMs = 60_000;
+const maxIntervalMs = 60_000;
 
 /**
  * The poll interval for all clusters. It is the configured interval, or a longer one when polling would otherwise
@@ -42,7 +42,7 @@ export class AdaptivePollInterval {
   }
 
   /** Call this after each round. It samples the load once per interval, in which every cluster was polled. */
-  note(): void {
+  update(): void {
     const { clock, intervalMs, busyMs } = this.#options;
     if (busyMs === null) return;
     const elapsedMs = clock.monotonicMs() - this.#sampledAtMs;
@@ -55,6 +55,6 @@ export class AdaptivePollInterval {
     const neededMs = Math.ceil(workMs / maxPollingShare / 1_000) * 1_000;
     // Grow by at most half, so that a brief spike does not slow everything down.
     const nextMs = neededMs > this.#intervalMs ? Math.min(neededMs, 1.5 * this.#intervalMs) : neededMs;
-    this.#intervalMs = Math.min(Math.max(intervalMs, nextMs), Math.max(intervalMs, longestMs));
+    this.#intervalMs = Math.min(Math.max(intervalMs, nextMs), Math.max(intervalMs, maxIntervalMs));
   }
 }

@@ -6,10 +6,10 @@ import type { FailedReplication } from '../../contract/model/failedReplication.t
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 
 /** Replication jobs rarely change. */
-const everyMs = 5 * 60_000;
+const intervalMs = 5 * 60_000;
 
 /** How many nodes are queried for job states concurrently. */
-const atOnce = 4;
+const maxConcurrency = 4;
 
 export interface ReplicationPollerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
@@ -41,7 +41,7 @@ export class ReplicationPoller implements Disposable {
     this.#poller = new Poller(clock, async () => {
       const startedMs = clock.monotonicMs();
       await this.#read();
-      return everyMs - (clock.monotonicMs() - startedMs);
+      return intervalMs - (clock.monotonicMs() - startedMs);
     });
   }
 
@@ -55,7 +55,7 @@ export class ReplicationPoller implements Disposable {
     return this.#failed;
   }
 
-  setOn(on: boolean): void {
+  setEnabled(on: boolean): void {
     this.#on = on;
     this.#startOrStop();
   }
@@ -105,21 +105,21 @@ export class ReplicationPoller implements Disposable {
    * rejects.
    */
   async #readStates(replicas: ReadonlyMap<number, readonly string[]>): Promise<void> {
-    const places = this.#nodesOf(new Set(replicas.keys()));
-    const answers = new Map<string, readonly ReplicationState[]>();
-    await forEachBounded(new Set(places.values()), atOnce, async (node) => {
+    const nodeByVmid = this.#nodesOf(new Set(replicas.keys()));
+    const responses = new Map<string, readonly ReplicationState[]>();
+    await forEachBounded(new Set(nodeByVmid.values()), maxConcurrency, async (node) => {
       const path = `/nodes/${encodeURIComponent(node)}/replication`;
       const states = await this.#get(path).then(readReplicationStates, () => null);
-      if (states !== null) answers.set(node, states);
+      if (states !== null) responses.set(node, states);
     });
     // A later read may have finished first.
     if (this.#poller.isDisposed || this.#replicas !== replicas) return;
-    const isAnswered = (vmid: number): boolean => answers.has(places.get(vmid) ?? '');
-    const reported = [...replicas.keys()].filter((vmid) => isAnswered(vmid) || this.#reported.has(vmid));
+    const hasResponse = (vmid: number): boolean => responses.has(nodeByVmid.get(vmid) ?? '');
+    const reported = [...replicas.keys()].filter((vmid) => hasResponse(vmid) || this.#reported.has(vmid));
     this.#reported = new Set(reported);
     this.#known = [
-      ...this.#known.filter(({ vmid }) => replicas.has(vmid) && !isAnswered(vmid)),
-      ...[...answers.values()].flat().filter(isFailing).map(toFailed),
+      ...this.#known.filter(({ vmid }) => replicas.has(vmid) && !hasResponse(vmid)),
+      ...[...responses.values()].flat().filter(isFailing).map(toFailed),
     ];
     // Failures are reported at once. "No failures" is reported only when every job has a state.
     this.#failed = this.#known.length > 0 || reported.length === replicas.size ? this.#known : null;

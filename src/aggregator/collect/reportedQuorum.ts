@@ -1,4 +1,4 @@
-import type { RoundAnswers } from '../model/clusterParts.ts';
+import type { RoundResults } from '../model/clusterParts.ts';
 
 /** The quorum state as the responding node reports it. */
 export interface QuorumReport {
@@ -7,7 +7,7 @@ export interface QuorumReport {
 }
 
 /** Combines the quorum flags of the two status lists. If they differ, "not quorate" wins. */
-export function reportedQuorum({ haStatus, status }: RoundAnswers): QuorumReport {
+export function reportedQuorum({ haStatus, status }: RoundResults): QuorumReport {
   const haRows = haStatus?.state === 'read' ? haStatus.parsed.rows : [];
   const statusRows = status?.state === 'read' ? status.parsed.rows : [];
   const row = haRows.find(({ type }) => type === 'quorum');

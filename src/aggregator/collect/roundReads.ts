@@ -1,8 +1,8 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
-import type { RoundAnswer, RoundAnswers } from '../model/clusterParts.ts';
+import type { SectionResult, RoundResults } from '../model/clusterParts.ts';
 
 /** The lists that report quorum. They are the only lists that a round always waits for. */
-export const headSections = ['status', 'haStatus'] as const satisfies SectionName[];
+export const quorumSections = ['status', 'haStatus'] as const satisfies SectionName[];
 
 /** The requests of one polling round. Results are collected as they arrive. */
 export class RoundReads {
@@ -10,42 +10,42 @@ export class RoundReads {
   readonly head: Promise<unknown>;
   /** Resolves when all lists have completed. */
   readonly all: Promise<unknown>;
-  readonly #open: Set<SectionName>;
-  #answers: RoundAnswers = {};
+  readonly #pending: Set<SectionName>;
+  #results: RoundResults = {};
   #onLate: ((name: SectionName) => void) | null = null;
 
   /** @param read never rejects. */
   constructor(
     names: readonly SectionName[],
-    read: <Name extends SectionName>(name: Name) => Promise<RoundAnswer<Name>>,
+    read: <Name extends SectionName>(name: Name) => Promise<SectionResult<Name>>,
   ) {
-    this.#open = new Set(names);
+    this.#pending = new Set(names);
     const reads = names.map(async (name) => {
-      const answer = await read(name);
-      this.#open.delete(name);
-      this.#answers = { ...this.#answers, [name]: answer };
+      const result = await read(name);
+      this.#pending.delete(name);
+      this.#results = { ...this.#results, [name]: result };
       this.#onLate?.(name);
     });
-    const isHead = (name: SectionName): boolean => headSections.some((head) => head === name);
-    this.head = Promise.all(reads.filter((_, index) => isHead(names[index] as SectionName)));
+    const isQuorumSection = (name: SectionName): boolean => quorumSections.some((head) => head === name);
+    this.head = Promise.all(reads.filter((_, index) => isQuorumSection(names[index] as SectionName)));
     this.all = Promise.all(reads);
   }
 
   /** The lists that are still in flight. */
-  get open(): ReadonlySet<SectionName> {
-    return this.#open;
+  get pending(): ReadonlySet<SectionName> {
+    return this.#pending;
   }
 
   /** The results that have not been drained yet. */
-  get answers(): RoundAnswers {
-    return this.#answers;
+  get results(): RoundResults {
+    return this.#results;
   }
 
   /** Returns and clears the results that have arrived so far. */
-  take(): RoundAnswers {
-    const answers = this.#answers;
-    this.#answers = {};
-    return answers;
+  drain(): RoundResults {
+    const results = this.#results;
+    this.#results = {};
+    return results;
   }
 
   /** Registers a callback for every later result. */

@@ -1,16 +1,16 @@
 import type { Clock } from '../../base/clock.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 /** The next request waits for this multiple of the previous request's typical duration, up to a cap. */
-const usualTimes = 2;
-const longestMs = 600;
+const waitFactor = 2;
+const waitCapMs = 600;
 
 /** The request that the next one waits for. */
-interface CallBefore {
+interface PreviousCall {
   /** Resolves when the request is sent. */
   readonly sent: Promise<unknown>;
   /** Resolves when the request succeeds or fails. */
-  readonly ended: Promise<unknown>;
+  readonly settled: Promise<unknown>;
   readonly maxWaitMs: number;
 }
 
@@ -21,7 +21,7 @@ interface CallBefore {
 export class SerialQueue {
   readonly #minWaitMs: number;
   readonly #clock: Clock;
-  #before: CallBefore = { sent: Promise.resolve(), ended: Promise.resolve(), maxWaitMs: 0 };
+  #previous: PreviousCall = { sent: Promise.resolve(), settled: Promise.resolve(), maxWaitMs: 0 };
 
   /** @param maxWaitMs how long to wait for the previous request, unless it typically takes longer. */
   constructor(maxWaitMs: number, clock: Clock) {
@@ -34,15 +34,15 @@ export class SerialQueue {
    *
    * @param typicalMs the typical duration of the request, if known.
    */
-  run<T>(call: () => Promise<T>, usualMs: number | null = null): Promise<T> {
-    const { sent, ended, maxWaitMs } = this.#before;
-    const turn = sent.then(() => withLimit(ended, this.#clock, maxWaitMs));
-    const answer = turn.then(call);
-    this.#before = {
+  run<T>(call: () => Promise<T>, typicalMs: number | null = null): Promise<T> {
+    const { sent, settled, maxWaitMs } = this.#previous;
+    const turn = sent.then(() => waitWithTimeout(settled, this.#clock, maxWaitMs));
+    const result = turn.then(call);
+    this.#previous = {
       sent: turn,
-      ended: answer.catch(() => undefined),
-      maxWaitMs: Math.max(this.#minWaitMs, Math.min(longestMs, usualTimes * (usualMs ?? 0))),
+      settled: result.catch(() => undefined),
+      maxWaitMs: Math.max(this.#minWaitMs, Math.min(waitCapMs, waitFactor * (typicalMs ?? 0))),
     };
-    return answer;
+    return result;
   }
 }

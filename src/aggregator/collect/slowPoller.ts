@@ -5,7 +5,7 @@ export interface SlowPollerOptions<T> {
   /** Reads the value. Returns `null` if the response is malformed. */
   readonly read: () => Promise<T | null>;
   /** Returns the interval until the next read, given the value. */
-  readonly everyMs: (value: T) => number;
+  readonly intervalMs: (value: T) => number;
   readonly clock: Clock;
 }
 
@@ -38,7 +38,7 @@ export class SlowPoller<T> {
   }
 
   async #read(): Promise<number> {
-    const { read, everyMs } = this.#options;
+    const { read, intervalMs } = this.#options;
     let value: T | null = null;
     try {
       value = await read();
@@ -47,6 +47,6 @@ export class SlowPoller<T> {
     }
     if (value === null) return retryMs;
     this.#value = value;
-    return everyMs(value);
+    return intervalMs(value);
   }
 }

@@ -2,7 +2,7 @@ import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.
 import { collectMessages } from './collectMessages.ts';
 
 /** How many consecutive responses confirm that a node has left its cluster. */
-const believedAfter = 3;
+const requiredConfirmations = 3;
 
 /**
  * Rejects a status that lists only one node of a known cluster. A standalone node counts as quorate, so a single
@@ -10,7 +10,7 @@ const believedAfter = 3;
  */
 export class StandaloneNodeGuard {
   #hasSeenCluster = false;
-  #inARow = 0;
+  #confirmations = 0;
 
   /**
    * Returns an error message if the status is implausible, otherwise `null`.
@@ -18,15 +18,15 @@ export class StandaloneNodeGuard {
    * @param dropped the number of malformed rows in the response.
    */
   verify(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
-    const namesCluster = rows.some((row) => row.type === 'cluster');
-    if (namesCluster || rows.length !== 1 || !this.#hasSeenCluster) {
-      this.#hasSeenCluster ||= namesCluster;
-      this.#inARow = 0;
+    const hasClusterRow = rows.some((row) => row.type === 'cluster');
+    if (hasClusterRow || rows.length !== 1 || !this.#hasSeenCluster) {
+      this.#hasSeenCluster ||= hasClusterRow;
+      this.#confirmations = 0;
       return null;
     }
     if (!isStandalone(rows, dropped)) return collectMessages.incompleteStatus();
-    this.#inARow += 1;
-    if (this.#inARow < believedAfter) return collectMessages.unexpectedlyStandalone();
+    this.#confirmations += 1;
+    if (this.#confirmations < requiredConfirmations) return collectMessages.unexpectedlyStandalone();
     this.#hasSeenCluster = false;
     return null;
   }

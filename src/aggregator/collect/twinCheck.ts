@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { parseNodeCertificates } from '../../pve/nodeCertificates.ts';
 import type { PveReader } from '../../pve/pveClient.ts';
 import { SlowPoller } from './slowPoller.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 /** Distinguishes identically configured clusters by their certificate authority. */
 
@@ -21,7 +21,7 @@ export function reportedAuthority(
   return new SlowPoller({
     clock,
     // A CA lasts ten years. It is read again only after a mismatch.
-    everyMs: () => Number.POSITIVE_INFINITY,
+    intervalMs: () => Number.POSITIVE_INFINITY,
     read: async () => {
       const info = await reader.get(`/nodes/${encodeURIComponent(node() ?? 'localhost')}/certificates/info`);
       return parseNodeCertificates(info).authority?.fingerprint ?? null;
@@ -33,7 +33,7 @@ export function reportedAuthority(
  * Compares the CA of each address with that of the first address that responded. Two sites behind gateways can have
  * the same node names and addresses, but each cluster generates its own CA.
  */
-export class TwinCheck {
+export class ClusterCaCheck {
   readonly #clock: Clock;
   #first: ReportedAuthority | null = null;
 
@@ -42,16 +42,16 @@ export class TwinCheck {
   }
 
   /** Whether an address leads to a cluster with another CA. Never rejects. */
-  async isTwin(own: ReportedAuthority): Promise<boolean> {
-    this.#first ??= own;
+  async hasDifferentCa(candidate: ReportedAuthority): Promise<boolean> {
+    this.#first ??= candidate;
     const first = this.#first;
-    const reads = Promise.all([own.readIfDue(), first.readIfDue()]);
-    if (own === first) return false;
-    await withLimit(reads, this.#clock, caTimeoutMs);
-    const differ = (): boolean => own.value !== null && first.value !== null && own.value !== first.value;
+    const reads = Promise.all([candidate.readIfDue(), first.readIfDue()]);
+    if (candidate === first) return false;
+    await waitWithTimeout(reads, this.#clock, caTimeoutMs);
+    const differ = (): boolean => candidate.value !== null && first.value !== null && candidate.value !== first.value;
     if (!differ()) return false;
     // The cluster's CA may have been replaced since it was read.
-    await withLimit(Promise.all([own.readNow(), first.readNow()]), this.#clock, caTimeoutMs);
+    await waitWithTimeout(Promise.all([candidate.readNow(), first.readNow()]), this.#clock, caTimeoutMs);
     return differ();
   }
 }

@@ -1,12 +1,12 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { explainsStop, listedWithinMs, type UnaskedStop } from '../../contract/model/unaskedStop.ts';
-import type { SeenTask } from '../history/historyStore.ts';
-import { moveBy } from '../model/movedMoments.ts';
+import type { ClusterTask } from '../history/historyStore.ts';
+import { shiftBy } from '../model/movedMoments.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
 
 /** After a longer gap in polling, the stop task may have dropped out of the task list. */
-const longMs = 10 * 60_000;
+const longGapMs = 10 * 60_000;
 
 /** The cluster's task list holds this many of each node's newest tasks. */
 const listedPerNode = 25;
@@ -20,7 +20,7 @@ interface Stop extends UnaskedStop {
   /** When the guest was first seen running. */
   readonly ranSinceMs: number;
   /** Since when the guest has been stopped without a backup lock. `null` while it has the lock. */
-  freeSinceMs: number | null;
+  unlockedSinceMs: number | null;
   isConfirmed: boolean;
 }
 
@@ -28,7 +28,7 @@ interface Stop extends UnaskedStop {
  * Tracks guests that stopped without a matching task. They crashed, were shut down from inside, or did not start
  * again with their node.
  */
-export class UnaskedStops {
+export class UnexpectedStopDetector {
   /**
    * Guests that were last reported as running, by VMID. The value is the time of that report if the node has stopped
    * responding, otherwise `null`.
@@ -39,7 +39,7 @@ export class UnaskedStops {
   #seen: readonly Guest[] = [];
   /** The times of the last two reads of the guest list. */
   #readAtMs: number | null = null;
-  #readBeforeMs: number | null = null;
+  #previousReadMs: number | null = null;
 
   get list(): readonly UnaskedStop[] {
     return [...this.#stops.values()]
@@ -54,7 +54,7 @@ export class UnaskedStops {
    */
   observe(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
     const seen = this.#seen;
-    if (readAtMs !== this.#readAtMs) this.#readBeforeMs = this.#readAtMs;
+    if (readAtMs !== this.#readAtMs) this.#previousReadMs = this.#readAtMs;
     this.#readAtMs = readAtMs;
     this.#seen = guests;
     guests.forEach((guest, index) => {
@@ -66,7 +66,7 @@ export class UnaskedStops {
   }
 
   /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
-  evaluate(tasks: readonly SeenTask[], nowMs: number): void {
+  evaluate(tasks: readonly ClusterTask[], nowMs: number): void {
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
       const stopTasks = tasks.filter((task) => explainsStop(task, seen, nowMs));
@@ -76,27 +76,27 @@ export class UnaskedStops {
           type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
       );
       const dueMs =
-        stopTasks.length === 0 ? stop.sinceMs + listedWithinMs : (stop.freeSinceMs ?? nowMs) + backupMarginMs;
-      if (wasRequested || (!stop.isConfirmed && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
+        stopTasks.length === 0 ? stop.sinceMs + listedWithinMs : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
+      if (wasRequested || (!stop.isConfirmed && mayHaveLeftTaskList(tasks, stop))) this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isConfirmed = true;
     }
   }
 
   /** Shifts the stored timestamps after the system clock was changed. */
-  move(byMs: number): void {
-    const move = moveBy(byMs);
-    for (const [vmid, lastMs] of this.#running) this.#running.set(vmid, move(lastMs));
+  shift(byMs: number): void {
+    const shift = shiftBy(byMs);
+    for (const [vmid, lastMs] of this.#running) this.#running.set(vmid, shift(lastMs));
     for (const [vmid, stop] of this.#stops)
       this.#stops.set(vmid, {
         ...stop,
         sinceMs: stop.sinceMs + byMs,
-        afterMs: move(stop.afterMs),
+        afterMs: shift(stop.afterMs),
         ranSinceMs: stop.ranSinceMs + byMs,
-        freeSinceMs: move(stop.freeSinceMs),
+        unlockedSinceMs: shift(stop.unlockedSinceMs),
       });
     for (const [vmid, sinceMs] of this.#runningSince) this.#runningSince.set(vmid, sinceMs + byMs);
-    this.#readAtMs = move(this.#readAtMs);
-    this.#readBeforeMs = move(this.#readBeforeMs);
+    this.#readAtMs = shift(this.#readAtMs);
+    this.#previousReadMs = shift(this.#previousReadMs);
   }
 
   /** Guests on an unresponsive node keep their last known state. */
@@ -104,33 +104,33 @@ export class UnaskedStops {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {
       const known = this.#stops.get(vmid);
-      const freeSinceMs = lock === 'backup' ? null : (known?.freeSinceMs ?? nowMs);
-      if (known !== undefined) known.freeSinceMs = freeSinceMs;
+      const unlockedSinceMs = lock === 'backup' ? null : (known?.unlockedSinceMs ?? nowMs);
+      if (known !== undefined) known.unlockedSinceMs = unlockedSinceMs;
       if (lastMs === undefined) return;
       const ranSinceMs = this.#runningSince.get(vmid) ?? nowMs;
       this.#runningSince.delete(vmid);
       this.#running.delete(vmid);
-      const afterMs = lastMs ?? this.#readBeforeMs;
+      const afterMs = lastMs ?? this.#previousReadMs;
       this.#stops.set(vmid, {
         vmid,
         node,
         sinceMs: nowMs,
         afterMs,
         ranSinceMs,
-        freeSinceMs,
+        unlockedSinceMs,
         isConfirmed: false,
       });
     } else if (status !== null && status !== 'unknown') {
       if (lastMs === undefined) this.#runningSince.set(vmid, nowMs);
       this.#running.set(vmid, null);
       this.#stops.delete(vmid);
-    } else if (lastMs === null) this.#running.set(vmid, this.#readBeforeMs);
+    } else if (lastMs === null) this.#running.set(vmid, this.#previousReadMs);
   }
 }
 
 /** Whether a task from the time of the stop may have dropped out of the task list. */
-function mayBeForgotten(tasks: readonly SeenTask[], { node, sinceMs, afterMs }: Stop): boolean {
-  if (afterMs === null || sinceMs - afterMs < longMs) return false;
+function mayHaveLeftTaskList(tasks: readonly ClusterTask[], { node, sinceMs, afterMs }: Stop): boolean {
+  if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
   const listed = tasks.filter((task) => task.node === node);
   return listed.length >= listedPerNode && listed.every(({ startMs }) => startMs > afterMs);
 }

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterList, ListResult } from '../collector.ts';
-import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
+import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
-import { withLimit } from './withLimit.ts';
+import { waitWithTimeout } from './withLimit.ts';
 
 /** Uncached list reads that verify the responding node's cluster and quorum. */
 
@@ -10,20 +10,20 @@ import { withLimit } from './withLimit.ts';
 const verifyTimeoutMs = 300;
 
 /** How long a verification stays valid, so that consecutive requests share it. */
-const goodForMs = 2_000;
+const verifiedTtlMs = 2_000;
 
 /**
  * How long the HA status can be used for verification instead of the cluster status. It includes node names, but not
  * a change of the cluster name.
  */
-const statusEveryMs = 5 * 60_000;
+const statusIntervalMs = 5 * 60_000;
 
 /**
  * How long to assume that a cluster still lacks HA groups or HA rules, which changes only with a Proxmox upgrade. The
  * longer time applies while the other model's list is read successfully.
  */
-const otherModelForMs = 10_000;
-export const otherModelBesideMs = 5 * 60_000;
+const absenceTtlMs = 10_000;
+export const extendedAbsenceTtlMs = 5 * 60_000;
 
 type AbsentList = Extract<ListResult, { state: 'notOffered' | 'movedToRules' }>;
 
@@ -46,9 +46,9 @@ export const counterparts: Partial<Record<ClusterList, ClusterList>> = {
 export class VerifiedReader {
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
-  #judging: Promise<void> | null = null;
+  #verification: Promise<void> | null = null;
   /** When the cluster was last verified, and when that was done with its status, on the monotonic clock. */
-  #goodAtMs = Number.NEGATIVE_INFINITY;
+  #verifiedAtMs = Number.NEGATIVE_INFINITY;
   #statusAtMs = Number.NEGATIVE_INFINITY;
   /** Lists that the cluster does not have, with the time this was last confirmed. */
   readonly #absent = new Map<ClusterList, Absence>();
@@ -56,12 +56,12 @@ export class VerifiedReader {
   constructor(reader: PveClusterReader, clock: Clock) {
     this.#reader = reader;
     this.#clock = clock;
-    reader.onDidRead((answer) => this.#note(answer));
+    reader.onDidRead((event) => this.#recordResult(event));
   }
 
   /** Whether a verification covers a request sent at this time on the monotonic clock. */
-  vouchesFor(sentAtMs: number): boolean {
-    return sentAtMs - this.#goodAtMs < goodForMs;
+  wasVerifiedAt(sentAtMs: number): boolean {
+    return sentAtMs - this.#verifiedAtMs < verifiedTtlMs;
   }
 
   /** Never rejects. */
@@ -79,16 +79,16 @@ export class VerifiedReader {
   async #isStillAbsent(list: ClusterList, { atMs, source }: Absence): Promise<boolean> {
     const ageMs = this.#clock.monotonicMs() - atMs;
     if (this.#reader.clusterFailure !== null || this.#reader.endpoints.source !== source) return false;
-    if (ageMs < otherModelForMs) return true;
+    if (ageMs < absenceTtlMs) return true;
     const other = counterparts[list];
-    if (ageMs >= otherModelBesideMs || other === undefined || !(await this.#isBeingRead(other))) return false;
+    if (ageMs >= extendedAbsenceTtlMs || other === undefined || !(await this.#isBeingRead(other))) return false;
     return (await this.#reader.read(other)).state === 'read';
   }
 
   /** Whether a list is being read. It waits one microtask, because a request starts all of its reads synchronously. */
   async #isBeingRead(list: ClusterList): Promise<boolean> {
     await Promise.resolve();
-    return this.#reader.timing(list).underWayMs !== null;
+    return this.#reader.timing(list).inFlightMs !== null;
   }
 
   async #readVerified<List extends ClusterList>(list: List): Promise<ListResult<List>> {
@@ -98,20 +98,20 @@ export class VerifiedReader {
     const result = await this.#reader.read(list);
     // Do not wait for a status that is known to be slow or failing.
     if (this.#reader.timing('status').slowFailure === null)
-      await withLimit(verified, this.#clock, verifyTimeoutMs);
+      await waitWithTimeout(verified, this.#clock, verifyTimeoutMs);
     return endpoints.source === source ? result : this.#reader.read(list);
   }
 
   /** Verifies the cluster once for all lists of a request. Never rejects. */
   #verify(): Promise<void> {
-    if (this.#clock.monotonicMs() - this.#goodAtMs < goodForMs) return Promise.resolve();
-    this.#judging ??= this.#readVerdict().finally(() => {
-      this.#judging = null;
+    if (this.#clock.monotonicMs() - this.#verifiedAtMs < verifiedTtlMs) return Promise.resolve();
+    this.#verification ??= this.#checkQuorum().finally(() => {
+      this.#verification = null;
     });
-    return this.#judging;
+    return this.#verification;
   }
 
-  async #readVerdict(): Promise<void> {
+  async #checkQuorum(): Promise<void> {
     const { endpoints } = this.#reader;
     const { source } = endpoints;
     const { quorate, node } = (await this.#readHaView()) ?? (await this.#readStatusView());
@@ -131,7 +131,7 @@ export class VerifiedReader {
   }
 
   #canUseHaStatus(): boolean {
-    return this.#clock.monotonicMs() - this.#statusAtMs < statusEveryMs;
+    return this.#clock.monotonicMs() - this.#statusAtMs < statusIntervalMs;
   }
 
   async #readStatusView(): Promise<QuorumReport> {
@@ -139,16 +139,16 @@ export class VerifiedReader {
   }
 
   /** Every read of a quorum list counts as a verification, regardless of the caller. */
-  #note({ list, result }: ListAnswer): void {
+  #recordResult({ list, result }: ListReadEvent): void {
     if (result.state !== 'read') return;
     const nowMs = this.#clock.monotonicMs();
     if (list === 'status') {
-      const isGood = reportedQuorum({ status: result }).quorate !== false;
-      this.#goodAtMs = isGood ? nowMs : Number.NEGATIVE_INFINITY;
-      if (isGood) this.#statusAtMs = nowMs;
+      const isQuorate = reportedQuorum({ status: result }).quorate !== false;
+      this.#verifiedAtMs = isQuorate ? nowMs : Number.NEGATIVE_INFINITY;
+      if (isQuorate) this.#statusAtMs = nowMs;
     } else if (list === 'haStatus' && this.#canUseHaStatus()) {
       const view = this.#haView(result);
-      if (view !== null) this.#goodAtMs = view.quorate === true ? nowMs : Number.NEGATIVE_INFINITY;
+      if (view !== null) this.#verifiedAtMs = view.quorate === true ? nowMs : Number.NEGATIVE_INFINITY;
     }
   }
 }

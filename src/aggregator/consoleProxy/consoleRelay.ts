@@ -17,40 +17,40 @@ const heartbeatMs = 30_000;
  */
 export function relay(
   { socket, receive }: PveConsole,
-  visitor: WebSocket,
+  client: WebSocket,
   clock: Clock,
-  onEnd: (who: 'console' | 'visitor') => void,
+  onEnd: (closedBy: 'console' | 'visitor') => void,
 ): Disposable {
   let heartbeat: Disposable | null = null;
-  let isOver = false;
-  const end = (who: 'console' | 'visitor'): void => {
-    if (isOver) return;
-    isOver = true;
+  let isClosed = false;
+  const end = (closedBy: 'console' | 'visitor'): void => {
+    if (isClosed) return;
+    isClosed = true;
     heartbeat?.dispose();
-    onEnd(who);
+    onEnd(closedBy);
   };
-  const beat = (): void => {
+  const sendHeartbeat = (): void => {
     let gotPong = false;
-    visitor.once('pong', () => {
+    client.once('pong', () => {
       gotPong = true;
     });
-    visitor.ping();
+    client.ping();
     heartbeat = clock.setTimeout(() => {
-      if (gotPong) beat();
-      else visitor.terminate();
+      if (gotPong) sendHeartbeat();
+      else client.terminate();
     }, heartbeatMs);
   };
-  visitor.on('message', (data) => pass(data as Buffer, visitor, socket));
-  receive((bytes) => pass(bytes, socket, visitor));
+  client.on('message', (data) => forward(data as Buffer, client, socket));
+  receive((bytes) => forward(bytes, socket, client));
   socket.on('close', () => end('console'));
-  visitor.on('close', () => end('visitor'));
-  for (const side of [socket, visitor]) side.on('error', () => side.terminate());
+  client.on('close', () => end('visitor'));
+  for (const side of [socket, client]) side.on('error', () => side.terminate());
   if (socket.readyState !== WebSocket.OPEN) end('console');
-  else beat();
+  else sendHeartbeat();
   return { dispose: () => heartbeat?.dispose() };
 }
 
-function pass(bytes: Buffer, from: WebSocket, to: WebSocket): void {
+function forward(bytes: Buffer, from: WebSocket, to: WebSocket): void {
   if (to.readyState !== WebSocket.OPEN) return;
   to.send(bytes, { binary: true }, () => {
     if (from.isPaused && to.bufferedAmount <= maxBufferedBytes / 2) from.resume();

@@ -36,14 +36,14 @@ export const maxConsoles = 100;
 export const maxConsolesPerKey = 20;
 
 /** How long an open console waits for its client. */
-const joinWithinMs = 10_000;
+const joinTimeoutMs = 10_000;
 
 /** How often open consoles are checked against the write settings. */
 const settingsCheckIntervalMs = 5_000;
 
 /** How often and for how long to retry journaling that a console was closed. */
-const journalEveryMs = 10_000;
-const journalForMs = 30 * 60_000;
+const journalRetryIntervalMs = 10_000;
+const journalRetryLimitMs = 30 * 60_000;
 
 interface Session {
   readonly id: string;
@@ -53,17 +53,17 @@ interface Session {
   openedMs: number;
   target: string;
   console: PveConsole | null;
-  visitor: WebSocket | null;
+  client: WebSocket | null;
   /** The join timeout, and later the relay. */
-  under: Disposable | null;
-  isOver: boolean;
+  activity: Disposable | null;
+  isClosed: boolean;
 }
 
 /** Opens guest and node consoles, and relays each one between Proxmox and a single client. */
 export class ConsoleService {
   readonly #options: ConsoleServiceOptions;
   readonly #sessions = new Map<string, Session>();
-  readonly #notes = new Set<Promise<void>>();
+  readonly #pendingJournalWrites = new Set<Promise<void>>();
   #settingsTimer: Disposable | null = null;
   #isDisposed = false;
 
@@ -76,7 +76,7 @@ export class ConsoleService {
     const { intent, clock } = this.#options;
     const cluster = intent.chooseCluster(request);
     requireWrites(await intent.settings(), cluster);
-    this.#requireRoom(actor);
+    this.#requireCapacity(actor);
     const session: Session = {
       id: randomUUID(),
       actor,
@@ -84,19 +84,19 @@ export class ConsoleService {
       openedMs: clock.monotonicMs(),
       target: '',
       console: null,
-      visitor: null,
-      under: null,
-      isOver: false,
+      client: null,
+      activity: null,
+      isClosed: false,
     };
     // Register the session now, so that it counts toward the limits and revoking the key closes it.
     this.#sessions.set(session.id, session);
     this.#scheduleSettingsCheck();
     try {
-      const target = await readable(cluster, findTarget(cluster, request));
-      const console = await this.#openAnnounced(cluster, target, session);
+      const target = await rejectIfUnreachable(cluster, findTarget(cluster, request));
+      const console = await this.#openAudited(cluster, target, session);
       return {
         console_id: session.id,
-        join_within_s: joinWithinMs / 1000,
+        join_within_s: joinTimeoutMs / 1000,
         display: target.display,
         node: target.node,
         password: console.password,
@@ -109,24 +109,24 @@ export class ConsoleService {
   }
 
   /** Whether a console is waiting for a client with this key. */
-  awaits(id: string, keyId: string): boolean {
+  isJoinableBy(id: string, keyId: string): boolean {
     const session = this.#sessions.get(id);
-    return session?.console != null && session.visitor === null && session.actor.keyId === keyId;
+    return session?.console != null && session.client === null && session.actor.keyId === keyId;
   }
 
   /** Connects a client to an open console. Check `isJoinableBy` first. */
-  join(id: string, visitor: WebSocket): void {
+  join(id: string, client: WebSocket): void {
     const session = this.#sessions.get(id);
-    if (session?.console == null || session.visitor !== null) {
-      visitor.close(consoleCloseCodes.ended);
+    if (session?.console == null || session.client !== null) {
+      client.close(consoleCloseCodes.ended);
       return;
     }
-    session.under?.dispose();
-    session.visitor = visitor;
-    session.under = relay(session.console, visitor, this.#options.clock, (who) =>
+    session.activity?.dispose();
+    session.client = client;
+    session.activity = relay(session.console, client, this.#options.clock, (closedBy) =>
       this.#end(
         session,
-        who === 'console' ? consoleProxyMessages.closedByProxmox() : consoleProxyMessages.closedByUser(),
+        closedBy === 'console' ? consoleProxyMessages.closedByProxmox() : consoleProxyMessages.closedByUser(),
       ),
     );
   }
@@ -143,7 +143,7 @@ export class ConsoleService {
     this.#settingsTimer?.dispose();
     for (const session of [...this.#sessions.values()])
       this.#end(session, consoleProxyMessages.aggregatorStopped(), consoleCloseCodes.goingAway);
-    await Promise.all(this.#notes);
+    await Promise.all(this.#pendingJournalWrites);
   }
 
   /** Disabling writes also closes open consoles, even if another process changed the setting. */
@@ -166,20 +166,20 @@ export class ConsoleService {
     }, settingsCheckIntervalMs);
   }
 
-  #requireRoom(actor: ConsoleActor): void {
-    const own = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
-    if (own < maxConsolesPerKey && this.#sessions.size < maxConsoles) return;
+  #requireCapacity(actor: ConsoleActor): void {
+    const ownCount = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
+    if (ownCount < maxConsolesPerKey && this.#sessions.size < maxConsoles) return;
     throw new ChangeRejectedError(
       503,
       'too_many_consoles',
-      own < maxConsolesPerKey
+      ownCount < maxConsolesPerKey
         ? consoleProxyMessages.tooManyInTotal({ count: this.#sessions.size })
-        : consoleProxyMessages.tooManyForKey({ count: own }),
+        : consoleProxyMessages.tooManyForKey({ count: ownCount }),
     );
   }
 
   /** Writes the journal entry first. If that fails, the console is not opened. */
-  async #openAnnounced(cluster: IntentCluster, target: ConsoleTarget, session: Session): Promise<PveConsole> {
+  async #openAudited(cluster: IntentCluster, target: ConsoleTarget, session: Session): Promise<PveConsole> {
     const { journal, consolesOf, clock } = this.#options;
     const { actor, keyId } = session.actor;
     const entry = await journal.begin({
@@ -219,35 +219,35 @@ export class ConsoleService {
       console.socket.terminate();
       throw error;
     }
-    if (session.isOver || this.#isDisposed) {
-      session.isOver = false;
+    if (session.isClosed || this.#isDisposed) {
+      session.isClosed = false;
       this.#end(session, consoleProxyMessages.canceledWhileOpening(), consoleCloseCodes.keyRevoked);
       throw new ChangeRejectedError(409, 'console_closed', consoleProxyMessages.closedBeforeConnect());
     }
-    session.under = clock.setTimeout(
+    session.activity = clock.setTimeout(
       () => this.#end(session, consoleProxyMessages.neverConnected()),
-      joinWithinMs,
+      joinTimeoutMs,
     );
     console.socket.on('close', () => this.#end(session, consoleProxyMessages.closedByProxmox()));
     return console;
   }
 
-  #end(session: Session, why: string, code: number = consoleCloseCodes.ended): void {
-    if (session.isOver) return;
-    session.isOver = true;
-    const { console, visitor } = session;
+  #end(session: Session, reason: string, code: number = consoleCloseCodes.ended): void {
+    if (session.isClosed) return;
+    session.isClosed = true;
+    const { console, client } = session;
     // A console that is still opening is closed as soon as it is open.
     if (console === null) return;
     this.#sessions.delete(session.id);
-    session.under?.dispose();
+    session.activity?.dispose();
     console.socket.close();
-    visitor?.close(code, why);
-    const noted = this.#noteEnd(session, why).finally(() => this.#notes.delete(noted));
-    this.#notes.add(noted);
+    client?.close(code, reason);
+    const journaled = this.#journalClose(session, reason).finally(() => this.#pendingJournalWrites.delete(journaled));
+    this.#pendingJournalWrites.add(journaled);
   }
 
   /** Journals the end of a session, and retries while the store is unavailable. */
-  async #noteEnd({ id, actor, cluster, target, openedMs }: Session, why: string): Promise<void> {
+  async #journalClose({ id, actor, cluster, target, openedMs }: Session, reason: string): Promise<void> {
     const { journal, clock, logger } = this.#options;
     const endedMs = clock.monotonicMs();
     const openMs = endedMs - openedMs;
@@ -263,27 +263,27 @@ export class ConsoleService {
           cluster: cluster.key,
           target,
           result: 'succeeded',
-          message: consoleProxyMessages.sessionEnded({ reason: why, duration: formatAge(openMs) }),
+          message: consoleProxyMessages.sessionEnded({ reason, duration: formatAge(openMs) }),
           outcome: { console: id, seconds: Math.round(openMs / 1000) },
         });
         return;
       } catch (error) {
-        if (this.#isDisposed || clock.monotonicMs() - endedMs > journalForMs) {
+        if (this.#isDisposed || clock.monotonicMs() - endedMs > journalRetryLimitMs) {
           logger.error('could not journal the end of a console session', {
             cluster: cluster.key,
             target,
-            why,
+            why: reason,
             error,
           });
           return;
         }
-        await delay(clock, journalEveryMs);
+        await delay(clock, journalRetryIntervalMs);
       }
     }
   }
 }
 
-async function readable<T>(cluster: IntentCluster, read: Promise<T>): Promise<T> {
+async function rejectIfUnreachable<T>(cluster: IntentCluster, read: Promise<T>): Promise<T> {
   try {
     return await read;
   } catch (error) {

@@ -58,44 +58,44 @@ async function findGuest(
   const guest = await findRow(api, vmid);
   if (guest === null || guest.node === null)
     throw new ChangeRejectedError(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
-  const who = guestLabel(key, guest);
+  const label = guestLabel(key, guest);
   if (name != null && name !== guest.name)
-    throw new ChangeRejectedError(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: who, name }));
+    throw new ChangeRejectedError(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: label, name }));
   if (guest.template === true)
-    throw new ChangeRejectedError(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: who }));
+    throw new ChangeRejectedError(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: label }));
   const { node } = guest;
-  const { status } = await ofNode(node, who, readGuestStatus(api, node, guest.type, vmid));
+  const { status } = await withNodeErrors(node, label, readGuestStatus(api, node, guest.type, vmid));
   if (status !== 'running')
-    throw new ChangeRejectedError(409, 'guest_stopped', consoleProxyMessages.guestStopped({ guest: who }));
-  const shown =
+    throw new ChangeRejectedError(409, 'guest_stopped', consoleProxyMessages.guestStopped({ guest: label }));
+  const selected =
     guest.type === 'lxc'
       ? { display: 'terminal' as const, serial: undefined, hasTerminal: true }
-      : await ofNode(node, who, displayOf({ key, api }, guest, node, display));
+      : await withNodeErrors(node, label, displayOf({ key, api }, guest, node, display));
   return {
     consoleRequest: {
       path: guestPath(node, guest.type, vmid),
-      proxy: shown.display === 'terminal' ? 'termproxy' : 'vncproxy',
-      ...(shown.serial === undefined ? {} : { serial: shown.serial }),
+      proxy: selected.display === 'terminal' ? 'termproxy' : 'vncproxy',
+      ...(selected.serial === undefined ? {} : { serial: selected.serial }),
     },
-    display: shown.display,
+    display: selected.display,
     node,
     target: `${guest.type}/${vmid}`,
-    hasTerminal: shown.hasTerminal,
+    hasTerminal: selected.hasTerminal,
   };
 }
 
 /** Awaits a request to the guest's node, and attributes its errors to that node rather than the cluster. */
-async function ofNode<T>(node: string, who: string, read: Promise<T>): Promise<T> {
+async function withNodeErrors<T>(node: string, label: string, read: Promise<T>): Promise<T> {
   try {
     return await read;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     if (/does not exist/i.test(error.message))
-      throw new ChangeRejectedError(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: who, node }));
+      throw new ChangeRejectedError(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: label, node }));
     throw new ChangeRejectedError(
       502,
       'node_unreachable',
-      consoleProxyMessages.nodeUnreachable({ guest: who, node, reason: error.message }),
+      consoleProxyMessages.nodeUnreachable({ guest: label, node, reason: error.message }),
     );
   }
 }
@@ -120,15 +120,15 @@ async function displayOf(
   const serial = serialPort.test(vga) ? vga : ports[0];
   const hasScreen = vga !== 'none' && !serialPort.test(vga);
   const display = requested ?? (hasScreen ? 'screen' : 'terminal');
-  const who = guestLabel(key, guest);
+  const label = guestLabel(key, guest);
   if (display === 'screen' && !hasScreen)
-    throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));
+    throw new ChangeRejectedError(409, 'no_screen', consoleProxyMessages.noScreen({ guest: label, display: vga }));
   if (display === 'terminal' && serial === undefined)
     throw new ChangeRejectedError(
       409,
       'no_serial_port',
       (hasScreen ? consoleProxyMessages.noSerialPortButScreen : consoleProxyMessages.noSerialPort)({
-        guest: who,
+        guest: label,
       }),
     );
   return { display, serial: display === 'terminal' ? serial : undefined, hasTerminal: serial !== undefined };

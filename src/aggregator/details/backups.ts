@@ -22,17 +22,17 @@ export async function readBackupsOn(
 ): Promise<Pick<ClusterExtras, 'backups' | 'hasAllBackups'>> {
   const permissions = await read('/access/permissions', parsePermissions);
   let hasAllBackups = permissions !== null && showsAllBackups(permissions);
-  const places = storages
+  const locations = storages
     .filter(({ content, disable }) => disable !== true && content?.split(',').includes('backup') === true)
-    .flatMap(({ name, shared, type, nodes: only }) => {
-      const having = nodes.filter((node) => only === null || only.split(',').includes(node.name));
-      const able = having.filter(({ online }) => online === true);
-      const queried = shared === true || type === 'pbs' ? able.slice(0, 1) : able;
-      if (queried.length === 0 || (queried === able && able.length < having.length)) hasAllBackups = false;
+    .flatMap(({ name, shared, type, nodes: allowedNodes }) => {
+      const withStorage = nodes.filter((node) => allowedNodes === null || allowedNodes.split(',').includes(node.name));
+      const reachable = withStorage.filter(({ online }) => online === true);
+      const queried = shared === true || type === 'pbs' ? reachable.slice(0, 1) : reachable;
+      if (queried.length === 0 || (queried === reachable && reachable.length < withStorage.length)) hasAllBackups = false;
       return queried.map((node) => ({ name, node: node.name }));
     });
   const backups = new Map<string, GuestBackup>();
-  await forEachBounded(places, inFlightLimit, async ({ name, node }) => {
+  await forEachBounded(locations, inFlightLimit, async ({ name, node }) => {
     const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(name)}/content?content=backup${vmid === null ? '' : `&vmid=${vmid}`}`;
     const rows = await read(path, readBackups);
     if (rows === null) hasAllBackups = false;
@@ -54,9 +54,9 @@ export async function readBackupsOn(
 
 /** Proxmox silently omits backups that the token is not allowed to restore. */
 function showsAllBackups(permissions: PvePermissions): boolean {
-  const may = (path: string, privilege: string): boolean => permissions.get(path)?.get(privilege) === true;
+  const hasPrivilege = (path: string, privilege: string): boolean => permissions.get(path)?.get(privilege) === true;
   return (
-    may('/storage', 'Datastore.Allocate') ||
-    (may('/storage', 'Datastore.AllocateSpace') && may('/vms', 'VM.Backup'))
+    hasPrivilege('/storage', 'Datastore.Allocate') ||
+    (hasPrivilege('/storage', 'Datastore.AllocateSpace') && hasPrivilege('/vms', 'VM.Backup'))
   );
 }

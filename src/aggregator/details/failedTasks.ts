@@ -5,11 +5,11 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
-import { withLimit } from '../collect/withLimit.ts';
-import { toSeenTasks } from '../history/taskEvents.ts';
+import { waitWithTimeout } from '../collect/withLimit.ts';
+import { toClusterTasks } from '../history/taskEvents.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 
 /** How many of a node's newest tasks are returned, and how many nodes are queried concurrently. */
@@ -17,28 +17,28 @@ const tasksPerNode = 100;
 const inFlightLimit = 4;
 
 /** Nodes that take longer are reported as timed out. */
-const limitMs = 8_000;
+const timeoutMs = 8_000;
 
-type NodeAnswer = { readonly tasks: readonly FailedTask[] } | { readonly error: FleetError };
+type NodeResult = { readonly tasks: readonly FailedTask[] } | { readonly error: FleetError };
 
 /**
  * Reads the failed tasks of a cluster. It queries each node, because nodes keep weeks of tasks, including those from
  * before the aggregator started. Never rejects. Nodes that do not respond are listed in `unread`.
  */
 export async function readFailedTasks(
-  { key, get }: ClusterPaths,
+  { key, get }: ClusterApiClient,
   { clusters, nodes }: FleetRecords,
-  { sinceS, node: only }: { readonly sinceS: number; readonly node: string | undefined },
+  { sinceS, node: nodeFilter }: { readonly sinceS: number; readonly node: string | undefined },
   clock: Clock,
 ): Promise<Omit<FailedTasks, 'serverTimeMs'>> {
-  const queried = nodes.filter(({ name }) => only === undefined || name === only);
+  const queried = nodes.filter(({ name }) => nodeFilter === undefined || name === nodeFilter);
   if (queried.length === 0) {
     const error =
       clusters[0]?.freshness.error ?? fleetError('nodeUnreachable', detailReadMessages.nodesUnknown());
-    return { tasks: [], unread: [{ cluster: key, node: only ?? null, error }], cut: [] };
+    return { tasks: [], unread: [{ cluster: key, node: nodeFilter ?? null, error }], cut: [] };
   }
-  const answers = new Map<string, NodeAnswer>();
-  const queryNode = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeAnswer> => {
+  const results = new Map<string, NodeResult>();
+  const queryNode = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeResult> => {
     if (online === false)
       return {
         error: fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), {
@@ -49,34 +49,34 @@ export async function readFailedTasks(
     try {
       const rows = await get(`/nodes/${encodeURIComponent(name)}/tasks?${query}`);
       // A malformed response must not look like "no failed tasks".
-      return Array.isArray(rows) ? { tasks: toFailedTasks(key, rows) } : { error: notUnderstood };
+      return Array.isArray(rows) ? { tasks: toFailedTasks(key, rows) } : { error: malformedResponse };
     } catch (error) {
       return { error: toFleetError(error, clock.now(), null) };
     }
   };
   const work = forEachBounded(queried, inFlightLimit, async (node) => {
-    answers.set(node.name, await queryNode(node));
+    results.set(node.name, await queryNode(node));
   });
-  await withLimit(work, clock, limitMs);
-  const late: NodeAnswer = {
-    error: fleetError('timeout', detailReadMessages.timedOut({ seconds: limitMs / 1000 })),
+  await waitWithTimeout(work, clock, timeoutMs);
+  const timedOut: NodeResult = {
+    error: fleetError('timeout', detailReadMessages.timedOut({ seconds: timeoutMs / 1000 })),
   };
-  const reported = queried.map(({ name }) => ({ cluster: key, node: name, answer: answers.get(name) ?? late }));
+  const reported = queried.map(({ name }) => ({ cluster: key, node: name, result: results.get(name) ?? timedOut }));
   return {
-    tasks: reported.flatMap(({ answer }) => ('tasks' in answer ? answer.tasks : [])),
-    unread: reported.flatMap(({ answer, ...place }) =>
-      'error' in answer ? [{ ...place, error: answer.error }] : [],
+    tasks: reported.flatMap(({ result }) => ('tasks' in result ? result.tasks : [])),
+    unread: reported.flatMap(({ result, ...location }) =>
+      'error' in result ? [{ ...location, error: result.error }] : [],
     ),
-    cut: reported.flatMap(({ answer, ...place }) =>
-      'tasks' in answer && answer.tasks.length >= tasksPerNode ? [place] : [],
+    cut: reported.flatMap(({ result, ...location }) =>
+      'tasks' in result && result.tasks.length >= tasksPerNode ? [location] : [],
     ),
   };
 }
 
-const notUnderstood = fleetError('unexpectedShape', collectMessages.malformedTaskList());
+const malformedResponse = fleetError('unexpectedShape', collectMessages.malformedTaskList());
 
-function toFailedTasks(cluster: string, rows: Parameters<typeof toSeenTasks>[0]): FailedTask[] {
-  return toSeenTasks(rows).map(({ startMs, endMs, ...task }) => ({
+function toFailedTasks(cluster: string, rows: Parameters<typeof toClusterTasks>[0]): FailedTask[] {
+  return toClusterTasks(rows).map(({ startMs, endMs, ...task }) => ({
     ...task,
     cluster,
     startS: startMs / 1000,

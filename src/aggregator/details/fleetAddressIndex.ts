@@ -4,7 +4,7 @@ import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import { GuestReadThrottle } from '../collect/guestPace.ts';
 import type { FleetCollector } from '../collector.ts';
-import { GuestAddressIndex, usualForm } from './guestAddressIndex.ts';
+import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 
 /** A user is waiting, so up to 100 guests per second are read across all clusters. */
 const clusterIntervalMs = 10;
@@ -27,10 +27,10 @@ export class FleetAddressIndex implements Disposable {
     const cache = this.#collector.guestConfigCache(cluster);
     const known = this.#indexes.get(cluster);
     // A cluster that was removed and added again has new connections, and may be a different cluster.
-    if (known !== undefined && known.cache !== cache) this.#forget(cluster);
+    if (known !== undefined && known.cache !== cache) this.#remove(cluster);
     if (records === null || cache === null) return null;
     const index =
-      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#throttle, () => this.#forget(cluster));
+      this.#indexes.get(cluster)?.index ?? new GuestAddressIndex(cache, this.#throttle, () => this.#remove(cluster));
     this.#indexes.set(cluster, { cache, index });
     index.touch(records);
     return index;
@@ -38,7 +38,7 @@ export class FleetAddressIndex implements Disposable {
 
   /** Finds guests with an address that starts with this text. Yields to the event loop between clusters. */
   async search(address: string, clusters: readonly string[]): Promise<GuestSearch> {
-    const query = usualForm(address);
+    const query = normalizeAddress(address);
     const hits: GuestSearch['hits'] = [];
     let guestsAsked = 0;
     let guestsRead = 0;
@@ -49,7 +49,7 @@ export class FleetAddressIndex implements Disposable {
       for (const [vmid, { value }] of index?.entries ?? []) {
         const best = value.addresses.includes(query)
           ? query
-          : value.addresses.find((each) => each.startsWith(query));
+          : value.addresses.find((candidate) => candidate.startsWith(query));
         if (best !== undefined) hits.push({ cluster, vmid, address: best });
       }
       if (clusters.length > 1) await nextTurn();
@@ -64,7 +64,7 @@ export class FleetAddressIndex implements Disposable {
     this.#indexes.clear();
   }
 
-  #forget(cluster: string): void {
+  #remove(cluster: string): void {
     this.#indexes.get(cluster)?.index.dispose();
     this.#indexes.delete(cluster);
   }

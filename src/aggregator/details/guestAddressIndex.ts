@@ -6,8 +6,8 @@ import { configuredParts, sizesByStorage } from '../../pve/guestParts.ts';
 import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import type { GuestReadThrottle } from '../collect/guestPace.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
-import type { GuestReader } from '../collect/guestReader.ts';
-import { readGuestInside } from './guestInside.ts';
+import type { GuestConfigView } from '../collect/guestReader.ts';
+import { readGuestRuntimeInfo } from './guestInside.ts';
 
 /** The indexed data of one guest. */
 interface IndexEntry {
@@ -19,28 +19,28 @@ interface IndexEntry {
 
 /** How long the index keeps updating after the last search, and how long it is retained afterward. */
 const activeForMs = 60_000;
-const rememberedMs = 60 * 60_000;
+const retentionMs = 60 * 60_000;
 
-const rereadMs = 30 * 60_000;
+const refreshAfterMs = 30 * 60_000;
 
 /** Indexes the addresses and disks of a cluster's guests. It reads guests only while searches keep arriving. */
 export class GuestAddressIndex implements Disposable {
   readonly #cache: GuestConfigCache;
-  readonly #view: GuestReader<IndexEntry>;
-  readonly #ended: () => void;
+  readonly #view: GuestConfigView<IndexEntry>;
+  readonly #onExpired: () => void;
   /** The last seen status of each guest. */
   readonly #statuses = new Map<number, string | null>();
   #seen: readonly Guest[] | null = null;
-  #rest: Disposable | null = null;
+  #idleTimer: Disposable | null = null;
 
   /** @param onExpired called when the retention time is over. The owner then disposes of the index. */
-  constructor(cache: GuestConfigCache, throttle: GuestReadThrottle, ended: () => void) {
+  constructor(cache: GuestConfigCache, throttle: GuestReadThrottle, onExpired: () => void) {
     this.#cache = cache;
-    this.#ended = ended;
+    this.#onExpired = onExpired;
     this.#view = cache.onDemandView(
       {
         currentOnly: true,
-        refreshAfterMs: rereadMs,
+        refreshAfterMs,
         derive: (config, guest, path) => this.#toEntry(config, guest, path),
       },
       throttle,
@@ -54,53 +54,53 @@ export class GuestAddressIndex implements Disposable {
 
   /** Keeps the index updating, starting with guests that are new or have started or stopped. */
   touch(records: FleetRecords): void {
-    if (records.guests !== this.#seen) this.#take(records);
-    this.#view.setOn(true);
-    this.#rest?.dispose();
+    if (records.guests !== this.#seen) this.#update(records);
+    this.#view.setEnabled(true);
+    this.#idleTimer?.dispose();
     const { clock } = this.#cache;
-    this.#rest = clock.setTimeout(() => {
-      this.#view.setOn(false);
-      this.#rest = clock.setTimeout(() => this.#ended(), rememberedMs);
+    this.#idleTimer = clock.setTimeout(() => {
+      this.#view.setEnabled(false);
+      this.#idleTimer = clock.setTimeout(() => this.#onExpired(), retentionMs);
     }, activeForMs);
   }
 
   /** Resolves when every guest was attempted or the timeout expires. */
-  caughtUp(limitMs: number): Promise<void> {
-    return this.#view.caughtUp(limitMs);
+  waitUntilIdle(timeoutMs: number): Promise<void> {
+    return this.#view.waitUntilIdle(timeoutMs);
   }
 
   dispose(): void {
-    this.#rest?.dispose();
+    this.#idleTimer?.dispose();
     this.#view.dispose();
   }
 
-  #take({ clusters, nodes, guests }: FleetRecords): void {
+  #update({ clusters, nodes, guests }: FleetRecords): void {
     this.#seen = guests;
     const placed = guests.filter(
       (guest): guest is Guest & PlacedGuest => guest.kind !== 'unknown' && guest.node !== null,
     );
-    const moved: number[] = [];
+    const changed: number[] = [];
     for (const { vmid, status } of placed) {
       if (this.#statuses.get(vmid) === status) continue;
       this.#statuses.set(vmid, status);
-      if (this.entries.has(vmid)) moved.push(vmid);
+      if (this.entries.has(vmid)) changed.push(vmid);
     }
-    this.#view.note(placed, {
+    this.#view.setGuests(placed, {
       online: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
       isReadable: clusters[0]?.freshness.error === null,
     });
-    this.#view.noteChanged(moved);
+    this.#view.invalidate(changed);
   }
 
   async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<IndexEntry | null> {
     const configured = configuredParts(kind, config);
     if (configured === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
-    const { nics } = await readGuestInside(kind, path, configured, isRunning, this.#cache.get);
+    const { nics } = await readGuestRuntimeInfo(kind, path, configured, isRunning, this.#cache.get);
     return {
       disks: sizesByStorage(kind, config),
       addresses: nics.flatMap(({ mac, addresses }) => [
-        ...(addresses ?? []).map((address) => usualForm(address.replace(/\/\d+$/, ''))),
+        ...(addresses ?? []).map((address) => normalizeAddress(address.replace(/\/\d+$/, ''))),
         ...(mac === null ? [] : [mac.toLowerCase()]),
       ]),
     };
@@ -108,6 +108,6 @@ export class GuestAddressIndex implements Disposable {
 }
 
 /** Returns the canonical form of a complete IPv6 address. Any other text is only converted to lowercase. */
-export function usualForm(address: string): string {
+export function normalizeAddress(address: string): string {
   return isIP(address) === 6 ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address.toLowerCase();
 }

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import { readStorages } from '../../pve/clusterRecords.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { readBackupsOn } from './backups.ts';
 
 /** How many of a guest's newest backups are returned. */
@@ -16,7 +16,7 @@ const deadlineMs = 12_000;
  * incomplete.
  */
 export async function readGuestBackups(
-  { get }: ClusterPaths,
+  { get }: ClusterApiClient,
   { nodes }: Pick<FleetRecords, 'nodes'>,
   vmid: number,
   clock: Clock,
@@ -25,13 +25,13 @@ export async function readGuestBackups(
     get(path, deadlineMs).then(parse, () => null);
   const storages = await read('/storage', readStorages);
   const found = storages === null ? null : await readBackupsOn(storages, nodes, read, vmid);
-  const own = found?.backups
+  const guestBackups = found?.backups
     .filter((backup) => backup.vmid === vmid)
     .map(({ storage, timeSeconds: atS, sizeBytes, verification }) => ({ storage, takenS: atS, sizeBytes, verification }))
     .sort((a, b) => (b.takenS ?? 0) - (a.takenS ?? 0));
   return {
     serverTimeMs: clock.now(),
-    backups: own?.slice(0, backupLimit) ?? null,
+    backups: guestBackups?.slice(0, backupLimit) ?? null,
     hasAllBackups: found?.hasAllBackups ?? false,
   };
 }

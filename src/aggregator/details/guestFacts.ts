@@ -5,25 +5,25 @@ import type { GuestFacts, GuestReplication } from '../../contract/model/guestFac
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
 import { agentOsName, configuredParts } from '../../pve/guestParts.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
-import { readGuestInside, readHostName } from './guestInside.ts';
+import { readGuestRuntimeInfo, readHostName } from './guestInside.ts';
 
-type Inside = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
+type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
 type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
 
 /** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
 export async function readGuestFacts(
-  { key, get }: ClusterPaths,
+  { key, get }: ClusterApiClient,
   records: FleetRecords,
   vmid: number,
   clock: Clock,
 ): Promise<GuestFacts> {
   const guest = records.guests.find((candidate) => candidate.vmid === vmid);
   const node = records.nodes.find(({ name }) => name === guest?.node);
-  const unaskable =
+  const unavailable =
     node?.online === false
       ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
           sinceMs: node.lostSinceMs,
@@ -33,33 +33,33 @@ export async function readGuestFacts(
         : null;
   const path = `/nodes/${encodeURIComponent(guest?.node ?? '')}`;
   const kind = guest?.kind === 'lxc' ? 'lxc' : 'qemu';
-  const [inside, replication] = await Promise.all([
-    unaskable === null
-      ? readInside(kind, `${path}/${kind}/${vmid}`, guest?.status === 'running', get, clock)
-      : { ...nothingInside, insideError: unaskable },
-    unaskable === null
+  const [runtime, replication] = await Promise.all([
+    unavailable === null
+      ? readRuntime(kind, `${path}/${kind}/${vmid}`, guest?.status === 'running', get, clock)
+      : { ...emptyRuntimeInfo, insideError: unavailable },
+    unavailable === null
       ? readReplication(`${path}/replication?guest=${vmid}`, vmid, get, clock)
-      : { replications: null, replicationError: unaskable },
+      : { replications: null, replicationError: unavailable },
   ]);
-  return { serverTimeMs: clock.now(), cluster: key, vmid, ...inside, ...replication };
+  return { serverTimeMs: clock.now(), cluster: key, vmid, ...runtime, ...replication };
 }
 
-const nothingInside: Inside = { nics: [], agent: null, hostName: null, osName: null, insideError: null };
+const emptyRuntimeInfo: RuntimeInfo = { nics: [], agent: null, hostName: null, osName: null, insideError: null };
 
-async function readInside(
+async function readRuntime(
   kind: 'qemu' | 'lxc',
   path: string,
   isRunning: boolean,
-  get: ClusterPaths['get'],
+  get: ClusterApiClient['get'],
   clock: Clock,
-): Promise<Inside> {
+): Promise<RuntimeInfo> {
   try {
     const configured = configuredParts(kind, await get(`${path}/config?current=1`));
-    if (configured === null) return { ...nothingInside, insideError: notUnderstood };
-    const inside = await readGuestInside(kind, path, configured, isRunning, get);
-    const { nics, agent } = inside;
+    if (configured === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
+    const runtime = await readGuestRuntimeInfo(kind, path, configured, isRunning, get);
+    const { nics, agent } = runtime;
     const [hostName, os] = await Promise.all([
-      readHostName(path, configured, inside, get),
+      readHostName(path, configured, runtime, get),
       agent === 'answering' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
     ]);
     return {
@@ -70,23 +70,23 @@ async function readInside(
       insideError: null,
     };
   } catch (error) {
-    return { ...nothingInside, insideError: toFleetError(error, clock.now(), null) };
+    return { ...emptyRuntimeInfo, insideError: toFleetError(error, clock.now(), null) };
   }
 }
 
-const notUnderstood: FleetError = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
+const malformedResponse: FleetError = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
 
 async function readReplication(
   path: string,
   vmid: number,
-  get: ClusterPaths['get'],
+  get: ClusterApiClient['get'],
   clock: Clock,
 ): Promise<Replications> {
   try {
     const states = readReplicationStates(await get(path));
-    if (states === null) return { replications: null, replicationError: notUnderstood };
-    const own = states.filter(({ guest }) => guest === vmid).map(toReplication);
-    return { replications: own, replicationError: null };
+    if (states === null) return { replications: null, replicationError: malformedResponse };
+    const jobs = states.filter(({ guest }) => guest === vmid).map(toReplication);
+    return { replications: jobs, replicationError: null };
   } catch (error) {
     return { replications: null, replicationError: toFleetError(error, clock.now(), null) };
   }

@@ -8,10 +8,10 @@ import {
   containerInterfaces,
   type ReportedInterface,
 } from '../../pve/guestParts.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 
 /** The network state that a running guest reports, merged with its configuration. */
-export interface GuestInside {
+export interface GuestRuntimeInfo {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'fixedAddresses'>)[];
   readonly agent: GuestFacts['agent'];
   /** All interfaces under the guest's own names. `null` if they were not reported. */
@@ -24,33 +24,33 @@ export interface GuestInside {
  *
  * @param path `/nodes/{node}/{qemu|lxc}/{vmid}`
  */
-export async function readGuestInside(
+export async function readGuestRuntimeInfo(
   kind: 'qemu' | 'lxc',
   path: string,
   configured: ConfiguredParts,
   isRunning: boolean,
-  get: ClusterPaths['get'],
-): Promise<GuestInside> {
-  const inside = (
-    agent: GuestInside['agent'],
+  get: ClusterApiClient['get'],
+): Promise<GuestRuntimeInfo> {
+  const toInfo = (
+    agent: GuestRuntimeInfo['agent'],
     reported: readonly ReportedInterface[] | null,
-  ): GuestInside => ({ agent, reported, nics: configured.nics.map((nic) => withAddresses(nic, reported)) });
+  ): GuestRuntimeInfo => ({ agent, reported, nics: configured.nics.map((nic) => withAddresses(nic, reported)) });
   if (kind === 'lxc') {
-    const answer = isRunning ? await get(`${path}/interfaces`).catch(() => null) : null;
-    return inside(null, containerInterfaces(answer));
+    const response = isRunning ? await get(`${path}/interfaces`).catch(() => null) : null;
+    return toInfo(null, containerInterfaces(response));
   }
-  if (!configured.hasAgent) return inside('off', null);
-  if (!isRunning) return inside('stopped', null);
+  if (!configured.hasAgent) return toInfo('off', null);
+  if (!isRunning) return toInfo('stopped', null);
   try {
     const reported = agentInterfaces(await get(`${path}/agent/network-get-interfaces`));
-    return inside(reported === null ? 'unknown' : 'answering', reported);
+    return toInfo(reported === null ? 'unknown' : 'answering', reported);
   } catch (error) {
-    return inside(agentThatFails(error), null);
+    return toInfo(agentStateAfterError(error), null);
   }
 }
 
 /** Proxmox returns a plain 500 when the agent does not respond. Other errors occur before the agent is reached. */
-function agentThatFails(error: unknown): GuestInside['agent'] {
+function agentStateAfterError(error: unknown): GuestRuntimeInfo['agent'] {
   if (!(error instanceof HttpFailure)) return 'unknown';
   if (error.code === 'forbidden') return 'forbidden';
   return error.code === 'httpError' && error.httpStatus === 500 ? 'silent' : 'unknown';
@@ -60,8 +60,8 @@ function agentThatFails(error: unknown): GuestInside['agent'] {
 export async function readHostName(
   path: string,
   configured: ConfiguredParts,
-  { agent }: GuestInside,
-  get: ClusterPaths['get'],
+  { agent }: GuestRuntimeInfo,
+  get: ClusterApiClient['get'],
 ): Promise<string | null> {
   if (agent !== 'answering') return configured.hostName;
   return agentHostName(await get(`${path}/agent/get-host-name`).catch(() => null));
@@ -74,10 +74,10 @@ export async function readHostName(
 function withAddresses(
   { fixedAddresses, ...nic }: ConfiguredNic,
   reported: readonly ReportedInterface[] | null,
-): GuestInside['nics'][number] {
+): GuestRuntimeInfo['nics'][number] {
   const { mac } = nic;
-  const live = mac === null ? [] : (reported ?? []).filter((card) => card.mac === mac);
-  const found = [...new Set(live.flatMap((card) => card.addresses))];
+  const live = mac === null ? [] : (reported ?? []).filter((iface) => iface.mac === mac);
+  const found = [...new Set(live.flatMap((iface) => iface.addresses))];
   const addresses = live.length > 0 ? found : fixedAddresses.length > 0 ? [...fixedAddresses] : null;
   return { ...nic, addresses };
 }

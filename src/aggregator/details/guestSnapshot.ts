@@ -4,14 +4,14 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestSnapshot } from '../../contract/model/guestSnapshot.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { readableConfig } from '../../pve/guestDetail.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 
 /** Reads the guest configuration stored in a Proxmox snapshot. Proxmox errors are returned in the result. */
 export async function readGuestSnapshot(
-  { key, get }: ClusterPaths,
+  { key, get }: ClusterApiClient,
   records: FleetRecords,
   { vmid, snapshot }: { readonly vmid: number; readonly snapshot: string },
   clock: Clock,

@@ -6,13 +6,13 @@ import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail.ts';
 import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
 /** How long to wait for guest configurations. Late ones appear in the next response. */
-const guestsWaitMs = 2_000;
+const guestsTimeoutMs = 2_000;
 
 interface Part<T> {
   readonly value: T | null;
@@ -24,16 +24,16 @@ interface Part<T> {
  * independently.
  */
 export async function readStorageDetail(
-  { get }: ClusterPaths,
+  { get }: ClusterApiClient,
   records: FleetRecords,
   index: GuestAddressIndex,
   request: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
   clock: Clock,
 ): Promise<StorageDetail> {
   const { storage, timeframe } = request;
-  const able = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
+  const reachable = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
   // Prefer a node that reports the storage, because other nodes would block on it.
-  const node = able.find(({ name }) => !storage.silentNodes.includes(name)) ?? able[0];
+  const node = reachable.find(({ name }) => !storage.silentNodes.includes(name)) ?? reachable[0];
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<Part<T>> => {
     if (node === undefined)
       return {
@@ -42,30 +42,30 @@ export async function readStorageDetail(
       };
     try {
       const value = parse(await get(path));
-      return { value, error: value === null ? notUnderstood : null };
+      return { value, error: value === null ? malformedResponse : null };
     } catch (error) {
       return { value: null, error: toFleetError(error, clock.now(), null) };
     }
   };
-  const ownPath = `/nodes/${encodeURIComponent(node?.name ?? '')}`;
-  const path = `${ownPath}/storage/${encodeURIComponent(storage.name)}`;
-  const near = records.guests.filter(({ node: at }) => at !== null && storage.nodes.includes(at));
-  const [fill, growth, thinPool] = await Promise.all([
+  const nodePath = `/nodes/${encodeURIComponent(node?.name ?? '')}`;
+  const path = `${nodePath}/storage/${encodeURIComponent(storage.name)}`;
+  const candidates = records.guests.filter(({ node: at }) => at !== null && storage.nodes.includes(at));
+  const [usage, growth, thinPool] = await Promise.all([
     read(`${path}/status`, (data) => readStorageFills([data])?.[0] ?? null),
     read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageFills),
-    storage.type === 'lvmthin' ? readThinPool(storage.name, ownPath, read) : { value: null, error: null },
-    index.caughtUp(guestsWaitMs),
+    storage.type === 'lvmthin' ? readThinPool(storage.name, nodePath, read) : { value: null, error: null },
+    index.waitUntilIdle(guestsTimeoutMs),
   ]);
-  const entries = near.flatMap(({ vmid }) => {
+  const entries = candidates.flatMap(({ vmid }) => {
     const entry = index.entries.get(vmid);
     return entry === undefined ? [] : [{ vmid, disks: entry.value.disks }];
   });
   return {
     serverTimeMs: clock.now(),
     storage,
-    usedBytes: fill.value?.used ?? null,
-    totalBytes: fill.value?.total ?? null,
-    statusError: fill.error,
+    usedBytes: usage.value?.used ?? null,
+    totalBytes: usage.value?.total ?? null,
+    statusError: usage.error,
     thinPool: thinPool.value,
     thinPoolError: thinPool.error,
     growth: (growth.value ?? []).flatMap(({ time, used, total }) =>
@@ -76,25 +76,25 @@ export async function readStorageDetail(
     guests: entries.flatMap(({ vmid, disks }) =>
       disks.has(storage.name) ? [{ vmid, sizeBytes: disks.get(storage.name) ?? null }] : [],
     ),
-    guestsAsked: near.length,
+    guestsAsked: candidates.length,
     guestsRead: entries.length,
   };
 }
 
-const notUnderstood = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
+const malformedResponse = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
 
 async function readThinPool(
   name: string,
-  ownPath: string,
+  nodePath: string,
   read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<Part<T>>,
 ): Promise<Part<ThinPool>> {
-  const [places, pools] = await Promise.all([
+  const [locations, pools] = await Promise.all([
     read('/storage', readThinPlaces),
-    read(`${ownPath}/disks/lvmthin`, readThinPools),
+    read(`${nodePath}/disks/lvmthin`, readThinPools),
   ]);
-  const error = places.error ?? pools.error;
-  const place = places.value?.find(({ storage }) => storage === name);
-  const pool = pools.value?.find(({ vg, lv }) => vg === place?.vgname && lv === place.thinpool);
+  const error = locations.error ?? pools.error;
+  const location = locations.value?.find(({ storage }) => storage === name);
+  const pool = pools.value?.find(({ vg, lv }) => vg === location?.vgname && lv === location.thinpool);
   if (error !== null || pool === undefined) return { value: null, error };
   return {
     value: {

@@ -2,18 +2,18 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
-import { ClusterTasks, type ClusterTasksOptions } from './clusterTasks.ts';
+import { TaskRecorder, type TaskRecorderOptions } from './clusterTasks.ts';
 import { compareCluster, type LastReported } from './compare.ts';
 import { pollingEvents } from './compareReading.ts';
 import { type HistoryStore, isSame, type LastState, type StateChange } from './historyStore.ts';
 import { completenessOf } from './sight.ts';
 
-export interface ChronicleOptions extends ClusterTasksOptions {
+export interface ClusterEventRecorderOptions extends TaskRecorderOptions {
   readonly store: HistoryStore;
 }
 
 /** How often a successful poll is recorded in the store when nothing changes. */
-const seeEveryMs = 15_000;
+const heartbeatIntervalMs = 15_000;
 /** The delay before retrying a failed store. */
 const retryMs = 5_000;
 /**
@@ -27,8 +27,8 @@ type RecordMaps = { readonly [List in FleetListName]: Map<string, FleetRecords[L
 
 /** Records a cluster's timeline: compares each snapshot with the last known states and stores the differences. */
 export class ClusterEventRecorder implements Disposable {
-  readonly #options: ChronicleOptions;
-  readonly #tasks: ClusterTasks;
+  readonly #options: ClusterEventRecorderOptions;
+  readonly #tasks: TaskRecorder;
   readonly #records: RecordMaps = {
     clusters: new Map(),
     nodes: new Map(),
@@ -52,13 +52,13 @@ export class ClusterEventRecorder implements Disposable {
   #retry: Disposable | null = null;
   #isDisposed = false;
 
-  constructor(options: ChronicleOptions) {
+  constructor(options: ClusterEventRecorderOptions) {
     this.#options = options;
-    this.#tasks = new ClusterTasks(options);
+    this.#tasks = new TaskRecorder(options);
   }
 
   /** Applies the changed and removed records that the collector reports for this cluster. */
-  note(changed: FleetRecords, removed: readonly string[]): void {
+  update(changed: FleetRecords, removed: readonly string[]): void {
     const { guests, resources } = this.#records;
     const removedNames = new Map<number, string>();
     for (const id of removed) {
@@ -81,7 +81,7 @@ export class ClusterEventRecorder implements Disposable {
   }
 
   /** Resolves when all queued changes were written or the write has failed. */
-  async settle(): Promise<void> {
+  async flush(): Promise<void> {
     await this.#loading;
     await this.#writing;
   }
@@ -104,7 +104,7 @@ export class ClusterEventRecorder implements Disposable {
       this.#lastStates = new Map(lastStates.map((last) => [last.subject, last]));
       this.#lastGoodMs = this.#lastStates.get('reading')?.seenAtMs ?? this.#lastGoodMs;
     } catch (error) {
-      this.#noteFailure(error);
+      this.#handleFailure(error);
     }
     if (this.#lastStates !== null && this.#cluster !== null && !this.#isDisposed)
       this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
@@ -123,29 +123,29 @@ export class ClusterEventRecorder implements Disposable {
     if (atMs === null) return;
     const lostNodes = this.#lostNodes();
     const completenessKey = JSON.stringify([completenessOf(cluster), ...lostNodes]);
-    const isWhole = this.#isDirty || completenessKey !== this.#completenessKey;
+    const isFull = this.#isDirty || completenessKey !== this.#completenessKey;
     this.#isDirty = false;
     this.#completenessKey = completenessKey;
-    const moves = [
+    const changes = [
       ...pollingEvents(lastStates.get('reading'), cluster, this.#lastGoodMs),
       ...compareCluster(lastStates, {
         cluster,
         lostNodes,
         lastReported: this.#lastReported,
-        records: isWhole ? this.#all() : changed,
-        isWhole,
+        records: isFull ? this.#all() : changed,
+        isFull,
         removed,
         removedNames,
         atMs,
         afterMs: this.#lastGoodMs,
       }),
     ];
-    for (const move of moves) lastStates.set(move.subject, stateAfter(move, lastStates.get(move.subject)));
-    for (const move of moves) this.#pending.push(move);
+    for (const change of changes) lastStates.set(change.subject, stateAfter(change, lastStates.get(change.subject)));
+    for (const change of changes) this.#pending.push(change);
     const isGood = freshness.error === null && freshness.lastSuccessMs !== null;
     if (isGood) this.#lastGoodMs = freshness.lastSuccessMs;
-    if (this.#retry !== null && this.#pending.length > maxPending) this.#giveUpWaiting();
-    this.#writing ??= this.#write(isGood, moves.length > 0).finally(() => {
+    if (this.#retry !== null && this.#pending.length > maxPending) this.#discardPending();
+    this.#writing ??= this.#write(isGood, changes.length > 0).finally(() => {
       this.#writing = null;
       if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#compareAgain();
     });
@@ -173,7 +173,7 @@ export class ClusterEventRecorder implements Disposable {
     return records;
   }
 
-  async #write(isGood: boolean, hasMoved: boolean): Promise<void> {
+  async #write(isGood: boolean, hasChanged: boolean): Promise<void> {
     const { store, key, clock } = this.#options;
     const nowMs = clock.now();
     if (this.#retry !== null) return;
@@ -181,34 +181,34 @@ export class ClusterEventRecorder implements Disposable {
       while (this.#pending.length > 0) {
         const pending = this.#pending;
         const batch = pending.slice(0, batchSize);
-        const now = await store.apply(key, batch);
+        const stored = await store.apply(key, batch);
         pending.splice(0, batch.length);
-        this.#adopt(now);
+        this.#mergeStored(stored);
       }
-      if (isGood && (hasMoved || Math.abs(nowMs - this.#lastSeenMs) >= seeEveryMs)) {
+      if (isGood && (hasChanged || Math.abs(nowMs - this.#lastSeenMs) >= heartbeatIntervalMs)) {
         this.#lastSeenMs = nowMs;
-        const pollState = await store.see(key, this.#lastGoodMs ?? nowMs);
-        if (pollState !== null) this.#adopt([pollState]);
+        const pollState = await store.recordPoll(key, this.#lastGoodMs ?? nowMs);
+        if (pollState !== null) this.#mergeStored([pollState]);
       }
     } catch (error) {
-      this.#noteFailure(error);
+      this.#handleFailure(error);
       return;
     }
-    if (isGood) this.#tasks.readIfDue(hasMoved);
+    if (isGood) this.#tasks.readIfDue(hasChanged);
   }
 
   /** Adopts the stored states. If another aggregator has changed one, the next comparison covers every record. */
-  #adopt(lastStates: readonly LastState[]): void {
+  #mergeStored(lastStates: readonly LastState[]): void {
     const waiting = new Set(this.#pending.map(({ subject }) => subject));
     for (const stored of lastStates) {
-      const own = this.#lastStates?.get(stored.subject);
+      const local = this.#lastStates?.get(stored.subject);
       if (waiting.has(stored.subject)) continue;
-      if (own === undefined || !isSame(own, stored)) this.#isDirty = true;
+      if (local === undefined || !isSame(local, stored)) this.#isDirty = true;
       this.#lastStates?.set(stored.subject, stored);
     }
   }
 
-  #noteFailure(error: unknown): void {
+  #handleFailure(error: unknown): void {
     this.#options.logger.warn('could not write the timeline; retrying', {
       cluster: this.#options.key,
       error,
@@ -221,7 +221,7 @@ export class ClusterEventRecorder implements Disposable {
     }, retryMs);
   }
 
-  #giveUpWaiting(): void {
+  #discardPending(): void {
     this.#options.logger.error('too many timeline changes are queued; dropping them', {
       cluster: this.#options.key,
       moves: this.#pending.length,
@@ -232,12 +232,12 @@ export class ClusterEventRecorder implements Disposable {
   }
 }
 
-function stateAfter(move: StateChange, known: LastState | undefined): LastState {
+function stateAfter(change: StateChange, known: LastState | undefined): LastState {
   return {
-    subject: move.subject,
-    state: move.state,
-    node: move.node ?? known?.node ?? null,
-    atMs: move.atMs,
+    subject: change.subject,
+    state: change.state,
+    node: change.node ?? known?.node ?? null,
+    atMs: change.atMs,
     seenAtMs: known?.seenAtMs ?? null,
   };
 }

@@ -3,9 +3,9 @@ import type { Logger } from '../../base/logger.ts';
 import { listedWithinMs } from '../../contract/model/unaskedStop.ts';
 import type { ListResult } from '../collector.ts';
 import type { HistoryStore } from './historyStore.ts';
-import { toSeenTasks } from './taskEvents.ts';
+import { toClusterTasks } from './taskEvents.ts';
 
-export interface ClusterTasksOptions {
+export interface TaskRecorderOptions {
   /** The cluster's key. */
   readonly key: string;
   readonly store: Pick<HistoryStore, 'saveTasks'>;
@@ -15,27 +15,27 @@ export interface ClusterTasksOptions {
 }
 
 /** How often tasks are read shortly after a change, and at other times. */
-const soonMs = 5_000;
-const everyMs = 30_000;
+const afterChangeIntervalMs = 5_000;
+const idleIntervalMs = 30_000;
 
 /** Adds a cluster's tasks to its timeline. It runs in the background, so a slow task list does not delay other events. */
-export class ClusterTasks {
-  readonly #options: ClusterTasksOptions;
+export class TaskRecorder {
+  readonly #options: TaskRecorderOptions;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #movedMs = Number.NEGATIVE_INFINITY;
+  #changedMs = Number.NEGATIVE_INFINITY;
   #isReading = false;
   /** The UPIDs of finished tasks that are already stored. */
-  #ended = new Set<string>();
+  #finished = new Set<string>();
 
-  constructor(options: ClusterTasksOptions) {
+  constructor(options: TaskRecorderOptions) {
     this.#options = options;
   }
 
   /** @param hasChanged whether the cluster's state changed, which a task may explain. */
-  readIfDue(hasMoved: boolean): void {
+  readIfDue(hasChanged: boolean): void {
     const nowMs = this.#options.clock.monotonicMs();
-    if (hasMoved) this.#movedMs = nowMs;
-    if (this.#isReading || nowMs - this.#lastMs < (this.#isExplained(nowMs) ? everyMs : soonMs)) return;
+    if (hasChanged) this.#changedMs = nowMs;
+    if (this.#isReading || nowMs - this.#lastMs < (this.#isCaughtUp(nowMs) ? idleIntervalMs : afterChangeIntervalMs)) return;
     this.#lastMs = nowMs;
     this.#isReading = true;
     const { key, logger } = this.#options;
@@ -47,9 +47,9 @@ export class ClusterTasks {
   }
 
   /** Whether tasks were read after the last change, and again after Proxmox had time to list all related tasks. */
-  #isExplained(nowMs: number): boolean {
-    const listedMs = this.#movedMs + listedWithinMs;
-    return this.#lastMs >= (nowMs < listedMs ? this.#movedMs : listedMs);
+  #isCaughtUp(nowMs: number): boolean {
+    const listedMs = this.#changedMs + listedWithinMs;
+    return this.#lastMs >= (nowMs < listedMs ? this.#changedMs : listedMs);
   }
 
   async #read(): Promise<void> {
@@ -57,9 +57,9 @@ export class ClusterTasks {
     const result = await readTasks();
     // Without the privilege to see tasks, the timeline simply has none.
     if (result.state !== 'read') return;
-    const tasks = toSeenTasks(result.rows);
-    const fresh = tasks.filter(({ upid }) => !this.#ended.has(upid));
+    const tasks = toClusterTasks(result.rows);
+    const fresh = tasks.filter(({ upid }) => !this.#finished.has(upid));
     if (fresh.length > 0) await store.saveTasks(key, fresh);
-    this.#ended = new Set(tasks.filter(({ endMs }) => endMs !== null).map(({ upid }) => upid));
+    this.#finished = new Set(tasks.filter(({ endMs }) => endMs !== null).map(({ upid }) => upid));
   }
 }

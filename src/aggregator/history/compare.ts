@@ -35,7 +35,7 @@ export interface Comparison {
   /** The records to compare: the changed ones, or all of them if `isFull` is set. */
   readonly records: Omit<FleetRecords, 'clusters'>;
   /** Whether a subject that is absent from the records has been removed. */
-  readonly isWhole: boolean;
+  readonly isFull: boolean;
   /** The IDs of removed records. */
   readonly removed: readonly string[];
   /** The names of removed guests, by VMID. */
@@ -45,7 +45,7 @@ export interface Comparison {
   readonly afterMs: number | null;
 }
 
-interface Listed {
+interface ObservedList {
   readonly list: WatchedList;
   readonly observations: readonly Observation[];
 }
@@ -70,20 +70,20 @@ const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
 export function compareCluster(known: KnownStates, comparison: Comparison): StateChange[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
   const completeness = completenessOf(cluster);
-  const moves: StateChange[] = [];
-  const note = (seen: Observation, isFirst: boolean, listReportedMs: number | null): void => {
-    const before = known.get(seen.subject);
-    if (seen.state === '') {
-      if (before !== undefined && !lastReported.has(seen.subject)) lastReported.set(seen.subject, listReportedMs);
+  const changes: StateChange[] = [];
+  const record = (observed: Observation, isFirst: boolean, listReportedMs: number | null): void => {
+    const before = known.get(observed.subject);
+    if (observed.state === '') {
+      if (before !== undefined && !lastReported.has(observed.subject)) lastReported.set(observed.subject, listReportedMs);
       if (before !== undefined || !isFirst) return;
     }
-    const reportedMs = lastReported.get(seen.subject);
-    if (seen.state !== '') lastReported.delete(seen.subject);
-    if (before !== undefined && isSame(seen, before)) return;
-    const isFencing = seen.kind === 'node' && (seen.state === 'fence' || before?.state === 'fence');
-    moves.push({
-      ...seen,
-      kind: isFencing ? 'fencing' : seen.kind,
+    const reportedMs = lastReported.get(observed.subject);
+    if (observed.state !== '') lastReported.delete(observed.subject);
+    if (before !== undefined && isSame(observed, before)) return;
+    const isFencing = observed.kind === 'node' && (observed.state === 'fence' || before?.state === 'fence');
+    changes.push({
+      ...observed,
+      kind: isFencing ? 'fencing' : observed.kind,
       atMs,
       afterMs: reportedMs === undefined ? listReportedMs : earliest(reportedMs, listReportedMs),
       isSilent: before === undefined ? isFirst : before.state === '',
@@ -91,10 +91,10 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
   };
 
   // These subjects always exist, so their first observation is not an event.
-  for (const seen of observeCluster(cluster, completeness)) note(seen, true, afterMs);
+  for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
   // The same applies here, because a new node or resource has its own event.
-  for (const node of comparison.records.nodes) note(observeLrm(node, completeness), true, afterMs);
-  for (const resource of comparison.records.resources) note(observeRequestedState(resource, completeness), true, afterMs);
+  for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
+  for (const resource of comparison.records.resources) record(observeRequestedState(resource, completeness), true, afterMs);
   for (const { list, observations } of listsOf(known, comparison, completeness)) {
     const all = `all:${list}`;
     if (completeness[list] === 'none') {
@@ -103,22 +103,22 @@ export function compareCluster(known: KnownStates, comparison: Comparison): Stat
     }
     const isFirst = !known.has(all);
     // A partial list cannot serve as the baseline.
-    if (isFirst && (!comparison.isWhole || completeness[list] !== 'whole')) continue;
+    if (isFirst && (!comparison.isFull || completeness[list] !== 'whole')) continue;
     const listReportedMs = lastReported.get(all) ?? afterMs;
-    for (const seen of observations) note(seen, isFirst, listReportedMs);
-    for (const move of departures(known, comparison, completeness, list))
-      moves.push({ ...move, afterMs: listReportedMs });
+    for (const observed of observations) record(observed, isFirst, listReportedMs);
+    for (const change of findRemovals(known, comparison, completeness, list))
+      changes.push({ ...change, afterMs: listReportedMs });
     lastReported.delete(all);
-    if (isFirst) moves.push(beginning(all, atMs));
+    if (isFirst) changes.push(baselineMarker(all, atMs));
   }
-  return moves;
+  return changes;
 }
 
 function earliest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? null : Math.min(a, b);
 }
 
-function listsOf(known: KnownStates, { records, lostNodes }: Comparison, completeness: Completeness): Listed[] {
+function listsOf(known: KnownStates, { records, lostNodes }: Comparison, completeness: Completeness): ObservedList[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
   return [
     { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, completeness)) },
@@ -133,10 +133,10 @@ function listsOf(known: KnownStates, { records, lostNodes }: Comparison, complet
 }
 
 /** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
-function departures(known: KnownStates, comparison: Comparison, completeness: Completeness, list: WatchedList): StateChange[] {
-  const { records, isWhole, removed, removedNames, atMs, afterMs } = comparison;
+function findRemovals(known: KnownStates, comparison: Comparison, completeness: Completeness, list: WatchedList): StateChange[] {
+  const { records, isFull, removed, removedNames, atMs, afterMs } = comparison;
   if (completeness.isQuorate !== true || completeness[list] !== 'whole') return [];
-  const existing = isWhole
+  const existing = isFull
     ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
     : null;
   const missing =
@@ -178,7 +178,7 @@ function subjectOfRecord(id: string): string | null {
   return match[1] === 'ha' ? match[2] : `${match[1]}:${match[2]}`;
 }
 
-function beginning(subject: string, atMs: number): StateChange {
+function baselineMarker(subject: string, atMs: number): StateChange {
   return {
     subject,
     kind: 'reading',

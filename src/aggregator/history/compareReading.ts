@@ -4,7 +4,7 @@ import type { LastState, StateChange } from './historyStore.ts';
 /** Timeline events about the aggregator's own polling of a cluster. */
 
 /** Shorter gaps are not reported. They result from a restart or a long poll interval. */
-const shortestPauseMs = 60_000;
+const minGapMs = 60_000;
 
 /** How many rounds must fail before the connection counts as lost. */
 const failuresForLost = 2;
@@ -53,8 +53,8 @@ export function pollingEvents(
       { ...read, subject: 'began', isSilent: true },
     ];
   if (known.state !== 'read') return [read];
-  const longestMs = Math.max(shortestPauseMs, 3 * (freshness.intervalMs ?? 0));
-  if (lastGoodMs === null || readMs - lastGoodMs <= longestMs) return [];
+  const maxGapMs = Math.max(minGapMs, 3 * (freshness.intervalMs ?? 0));
+  if (lastGoodMs === null || readMs - lastGoodMs <= maxGapMs) return [];
   return [
     {
       ...pollingChange,

@@ -24,38 +24,38 @@ export interface HistoryRecorder {
   readonly store: HistoryStore;
   readonly config: HistoryConfig;
   /** Resolves when all changes observed so far are written. */
-  settle(): Promise<void>;
+  flush(): Promise<void>;
   dispose(): Promise<void>;
 }
 
-const pruneEveryMs = 3_600_000;
+const pruneIntervalMs = 3_600_000;
 /** The delay before retrying when no cluster reported its time. */
 const timeRetryMs = 300_000;
 
 /** Records the timeline of every cluster from the collector's deltas, and prunes old events. */
 export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
   const { collector, store, config, clock, logger } = options;
-  const chronicles = new Map<string, ClusterEventRecorder>();
-  const chronicleOf = (key: string): ClusterEventRecorder | null => {
-    const known = chronicles.get(key);
+  const recorders = new Map<string, ClusterEventRecorder>();
+  const recorderOf = (key: string): ClusterEventRecorder | null => {
+    const known = recorders.get(key);
     if (known !== undefined) return known;
     const cluster = options.clusters.find((candidate) => candidate.key === key);
     if (cluster === undefined) return null;
     const { readTasks } = cluster;
-    const chronicle = new ClusterEventRecorder({ key, store, clock, logger, readTasks });
-    chronicles.set(key, chronicle);
-    return chronicle;
+    const recorder = new ClusterEventRecorder({ key, store, clock, logger, readTasks });
+    recorders.set(key, recorder);
+    return recorder;
   };
   let closing: Promise<unknown> = Promise.resolve();
   /** Removing a cluster from the aggregator must not be recorded as the removal of its nodes and guests. */
   const close = (key: string): void => {
-    const chronicle = chronicles.get(key);
-    if (chronicle === undefined) return;
-    chronicles.delete(key);
-    chronicle.dispose();
-    closing = Promise.all([closing, chronicle.settle()]);
+    const recorder = recorders.get(key);
+    if (recorder === undefined) return;
+    recorders.delete(key);
+    recorder.dispose();
+    closing = Promise.all([closing, recorder.flush()]);
   };
-  const take = (records: FleetRecords, removed: readonly string[]): void => {
+  const apply = (records: FleetRecords, removed: readonly string[]): void => {
     const parts = byCluster(records, removed);
     for (const id of removed) {
       const key = /^cluster:(.+)$/.exec(id)?.[1];
@@ -63,10 +63,10 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
       close(key);
       parts.delete(key);
     }
-    for (const [key, part] of parts) chronicleOf(key)?.note(part.records, part.removed);
+    for (const [key, part] of parts) recorderOf(key)?.update(part.records, part.removed);
   };
-  take(collector.snapshot(), []);
-  const changes = collector.onDidChange((delta) => take(delta.upserted, delta.removed));
+  apply(collector.snapshot(), []);
+  const changes = collector.onDidChange((delta) => apply(delta.upserted, delta.removed));
   const watch = config.readAlways ? collector.watch() : null;
 
   let pruning: Disposable | null = null;
@@ -83,7 +83,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     const timeMs = hasOld && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;
     const beforeMs = timeMs === null ? 0 : Math.min(timeMs, clock.now()) - retentionMs;
-    pruning = clock.setTimeout(prune, hasOld && timeMs === null ? timeRetryMs : pruneEveryMs);
+    pruning = clock.setTimeout(prune, hasOld && timeMs === null ? timeRetryMs : pruneIntervalMs);
     running = store
       .prune(beforeMs, config.maxRows)
       .catch((error) => logger.warn('could not prune the timeline', { error }));
@@ -93,20 +93,20 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   };
   prune();
 
-  const settle = async (): Promise<void> => {
-    await Promise.all([closing, ...[...chronicles.values()].map((chronicle) => chronicle.settle())]);
+  const flush = async (): Promise<void> => {
+    await Promise.all([closing, ...[...recorders.values()].map((recorder) => recorder.flush())]);
   };
   return {
     store,
     config,
-    settle,
+    flush,
     async dispose() {
       isDisposed = true;
       changes.dispose();
       watch?.dispose();
       pruning?.dispose();
-      for (const chronicle of chronicles.values()) chronicle.dispose();
-      await settle();
+      for (const recorder of recorders.values()) recorder.dispose();
+      await flush();
       await running;
     },
   };
@@ -119,20 +119,20 @@ interface Part {
 
 function byCluster(records: FleetRecords, removed: readonly string[]): Map<string, Part> {
   const parts = new Map<string, Part>();
-  const of = (key: string): Part => {
+  const partOf = (key: string): Part => {
     const part = parts.get(key) ?? { records: emptyRecords(), removed: [] };
     parts.set(key, part);
     return part;
   };
   for (const name of fleetListNames) {
     for (const record of records[name]) {
-      const list: unknown[] = of('key' in record ? record.key : record.cluster).records[name];
+      const list: unknown[] = partOf('key' in record ? record.key : record.cluster).records[name];
       list.push(record);
     }
   }
   for (const id of removed) {
     const key = /^[a-z]+:([^/]+)\//.exec(id)?.[1];
-    if (key !== undefined) of(key).removed.push(id);
+    if (key !== undefined) partOf(key).removed.push(id);
   }
   return parts;
 }

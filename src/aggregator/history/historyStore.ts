@@ -37,7 +37,7 @@ export interface StateChange {
 }
 
 /** A Proxmox task. Its UPID identifies it, so it is stored once across all aggregators. */
-export interface SeenTask {
+export interface ClusterTask {
   readonly upid: string;
   readonly type: string;
   readonly node: string | null;
@@ -80,10 +80,10 @@ export interface HistoryStore {
    *
    * @returns the resulting states of the affected subjects.
    */
-  apply(cluster: string, moves: readonly StateChange[]): Promise<LastState[]>;
+  apply(cluster: string, changes: readonly StateChange[]): Promise<LastState[]>;
   /** Records a successful poll, and returns the current state of the subject `reading`. */
-  see(cluster: string, atMs: number): Promise<LastState | null>;
-  saveTasks(cluster: string, tasks: readonly SeenTask[]): Promise<void>;
+  recordPoll(cluster: string, atMs: number): Promise<LastState | null>;
+  saveTasks(cluster: string, tasks: readonly ClusterTask[]): Promise<void>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
   /** Returns since when each cluster's events are complete, apart from the gaps that `reading` events mark. */
@@ -93,19 +93,19 @@ export interface HistoryStore {
 }
 
 /** Whether a change is stored with an event, stored without one, or skipped. */
-export type MoveVerdict = 'event' | 'silent' | 'skip';
+export type ChangeAction = 'event' | 'silent' | 'skip';
 
 /** The tolerated clock difference between aggregators that share a store. */
-export const clockSlackMs = 5 * 60_000;
+export const clockSkewMs = 5 * 60_000;
 
 /** Decides how to store a change. Both store implementations use this rule. */
-export function classifyChange(move: StateChange, known: LastState | undefined, nowMs: number): MoveVerdict {
-  if (known === undefined) return move.isSilent ? 'silent' : 'event';
+export function classifyChange(change: StateChange, known: LastState | undefined, nowMs: number): ChangeAction {
+  if (known === undefined) return change.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
-  if (move.isSilent || isSame(move, known)) return 'skip';
-  const latestMs = nowMs + clockSlackMs;
-  if (move.atMs < known.atMs && known.atMs <= latestMs) return 'skip';
-  const { unlessSeenAfterMs } = move;
+  if (change.isSilent || isSame(change, known)) return 'skip';
+  const latestMs = nowMs + clockSkewMs;
+  if (change.atMs < known.atMs && known.atMs <= latestMs) return 'skip';
+  const { unlessSeenAfterMs } = change;
   const seenMs = known.seenAtMs ?? 0;
   if (unlessSeenAfterMs !== undefined && seenMs > unlessSeenAfterMs && seenMs <= latestMs) return 'skip';
   return 'event';

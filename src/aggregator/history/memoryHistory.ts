@@ -1,7 +1,7 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import {
-  clockSlackMs,
+  clockSkewMs,
   eventId,
   type HistoryFilter,
   type HistoryPage,
@@ -10,7 +10,7 @@ import {
   classifyChange,
   type LastState,
   type StateChange,
-  type SeenTask,
+  type ClusterTask,
 } from './historyStore.ts';
 import { taskEvent } from './taskEvents.ts';
 
@@ -65,22 +65,22 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
     backend: 'memory',
     lastStates: (cluster) => Promise.resolve([...statesOf(cluster).values()]),
 
-    apply(cluster, moves) {
+    apply(cluster, changes) {
       const lastStates = statesOf(cluster);
-      for (const move of moves) {
-        const known = lastStates.get(move.subject);
-        const verdict = classifyChange(move, known, clock.now());
-        if (verdict === 'skip') continue;
-        const { subject, state, atMs } = move;
+      for (const change of changes) {
+        const known = lastStates.get(change.subject);
+        const action = classifyChange(change, known, clock.now());
+        if (action === 'skip') continue;
+        const { subject, state, atMs } = change;
         const seq = (known?.seq ?? 0) + 1;
         const seenAtMs = subject === 'reading' && state === 'read' ? atMs : (known?.seenAtMs ?? null);
-        lastStates.set(subject, { subject, state, node: move.node ?? known?.node ?? null, atMs, seenAtMs, seq });
-        if (verdict === 'event') insert(eventOf(cluster, move, known, seq));
+        lastStates.set(subject, { subject, state, node: change.node ?? known?.node ?? null, atMs, seenAtMs, seq });
+        if (action === 'event') insert(eventOf(cluster, change, known, seq));
       }
-      return Promise.resolve(moves.flatMap(({ subject }) => lastStates.get(subject) ?? []));
+      return Promise.resolve(changes.flatMap(({ subject }) => lastStates.get(subject) ?? []));
     },
 
-    see(cluster, atMs) {
+    recordPoll(cluster, atMs) {
       const lastStates = statesOf(cluster);
       const known = lastStates.get('reading');
       if (known === undefined) return Promise.resolve(null);
@@ -112,7 +112,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
     },
   };
 
-  function saveTask(cluster: string, task: SeenTask): void {
+  function saveTask(cluster: string, task: ClusterTask): void {
     const event = taskEvent(cluster, task);
     if (event.atMs < droppedBeforeMs) return;
     const known = taskRows.get(event.id);
@@ -124,25 +124,25 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
 
 /** Returns the later timestamp. A stored one that is far in the future came from a wrong clock and is replaced. */
 function laterTimestamp(knownMs: number | null, atMs: number): number {
-  return knownMs === null || knownMs > atMs + clockSlackMs ? atMs : Math.max(atMs, knownMs);
+  return knownMs === null || knownMs > atMs + clockSkewMs ? atMs : Math.max(atMs, knownMs);
 }
 
-function eventOf(cluster: string, move: StateChange, known: LastState | undefined, seq: number): FleetEvent {
+function eventOf(cluster: string, change: StateChange, known: LastState | undefined, seq: number): FleetEvent {
   return {
-    id: eventId(cluster, move.subject, seq),
+    id: eventId(cluster, change.subject, seq),
     cluster,
-    kind: move.kind,
-    subject: move.subject,
-    vmid: move.vmid,
-    name: move.name,
-    atMs: move.atMs,
-    afterMs: move.afterMs,
+    kind: change.kind,
+    subject: change.subject,
+    vmid: change.vmid,
+    name: change.name,
+    atMs: change.atMs,
+    afterMs: change.afterMs,
     endMs: null,
     from: known?.state ?? null,
     fromNode: known?.node ?? null,
-    to: move.state,
-    node: move.node,
-    detail: move.detail,
+    to: change.state,
+    node: change.node,
+    detail: change.detail,
     user: null,
   };
 }
@@ -166,8 +166,8 @@ function pageOf(
   return { events, next: null };
 }
 
-function isBefore({ event, row }: Row, place: HistoryPosition | null): boolean {
-  return place === null || event.atMs < place.atMs || (event.atMs === place.atMs && row < place.row);
+function isBefore({ event, row }: Row, position: HistoryPosition | null): boolean {
+  return position === null || event.atMs < position.atMs || (event.atMs === position.atMs && row < position.row);
 }
 
 function matchesFilter(event: FleetEvent, filter: HistoryFilter): boolean {

@@ -21,18 +21,18 @@ export interface Observation {
   readonly detail: string | null;
 }
 
-const plain = { node: null, vmid: null, name: null, detail: null };
+const defaults = { node: null, vmid: null, name: null, detail: null };
 
 /** Observes quorum, the quorum device, the HA master and the arm state. */
 export function observeCluster(cluster: Cluster, completeness: Completeness): Observation[] {
   const { quorum, master, fencing, sections } = cluster;
   const statusRead = completeness.isQuorate !== null;
   const haRead = completeness.isQuorate === true && sections.haStatus.state === 'read';
-  const reported = (state: string, mayBelieve: boolean): string =>
-    mayBelieve && state !== 'unknown' ? state : '';
+  const reported = (state: string, isTrusted: boolean): string =>
+    isTrusted && state !== 'unknown' ? state : '';
   return [
     {
-      ...plain,
+      ...defaults,
       subject: 'quorum',
       kind: 'quorum',
       state: reported(quorum.state, statusRead),
@@ -42,21 +42,21 @@ export function observeCluster(cluster: Cluster, completeness: Completeness): Ob
           : historyEventMessages.votes({ votes: quorum.votes, expected: quorum.expectedVotes }),
     },
     {
-      ...plain,
+      ...defaults,
       subject: 'quorumDevice',
       kind: 'quorum',
       state: reported(quorum.device.state, statusRead && sections.qdevice.state === 'read'),
       detail: quorum.device.rawState,
     },
     {
-      ...plain,
+      ...defaults,
       subject: 'master',
       kind: 'master',
       state: reported(master.state, haRead),
       node: master.node,
     },
     {
-      ...plain,
+      ...defaults,
       subject: 'arming',
       kind: 'arming',
       state: fencing.state === 'notOffered' ? '' : reported(fencing.state, haRead),
@@ -68,7 +68,7 @@ export function observeCluster(cluster: Cluster, completeness: Completeness): Ob
 /** Observes a node's membership and HA state. */
 export function observeNode(node: ClusterNode, completeness: Completeness): Observation {
   return {
-    ...plain,
+    ...defaults,
     subject: `node:${node.name}`,
     kind: 'node',
     state: nodeState(node, completeness),
@@ -87,7 +87,7 @@ function nodeState(node: ClusterNode, completeness: Completeness): string {
 /** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
 export function observeLrm({ name, lrm }: ClusterNode, completeness: Completeness): Observation {
   const isReported = completeness.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
-  return { ...plain, subject: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
+  return { ...defaults, subject: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
 }
 
 /** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
@@ -95,13 +95,13 @@ export function observeRequestedState(resource: HaResource, completeness: Comple
   const { sid, requestState, vmid, name } = resource;
   const requested = requestState === 'enabled' ? 'started' : requestState;
   const state = completeness.services === 'whole' ? (requested ?? '') : '';
-  return { ...plain, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
+  return { ...defaults, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 
 /** Observes the actual state and node of an HA resource. */
 export function observeService(resource: HaResource): Observation {
   return {
-    ...plain,
+    ...defaults,
     subject: resource.sid,
     kind: 'service',
     state: resource.state === 'unknown' ? '' : (resource.state ?? ''),
@@ -121,7 +121,7 @@ export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, befor
   const isOnLostNode = guest.node !== null && lostNodes.has(guest.node);
   const reported = guest.status === 'unknown' ? '' : (guest.status ?? '');
   return {
-    ...plain,
+    ...defaults,
     subject: `guest:${guest.vmid}`,
     kind: 'guest',
     state: isOnLostNode ? (isOff(before || reported) ? '' : 'nodeLost') : reported,
@@ -155,7 +155,7 @@ export function observeRule(rule: HaRule): Observation {
     rule.disabled === null ? 'disabled: not told' : rule.disabled ? 'disabled' : null,
     Object.keys(rule.errors).length > 0 ? 'infeasible' : null,
   ];
-  return { ...plain, subject: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
+  return { ...defaults, subject: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
 }
 
 /** Observes the definition of an HA group. As with rules, the text must stay stable. */
@@ -165,7 +165,7 @@ export function observeGroup(group: HaGroup): Observation {
     group.restricted === null ? 'restricted: not told' : group.restricted ? 'restricted' : null,
     group.nofailback === null ? 'failback: not told' : group.nofailback ? 'no failback' : null,
   ];
-  return { ...plain, subject: `group:${group.name}`, kind: 'rule', state: definition(parts) };
+  return { ...defaults, subject: `group:${group.name}`, kind: 'rule', state: definition(parts) };
 }
 
 function affinityConstraint(isStrict: boolean | null): string {
@@ -180,7 +180,7 @@ function nodeList(nodes: readonly PrioritizedNode[]): string {
     .join(', ');
 }
 
-const maxDefinition = 400;
+const maxDefinitionLength = 400;
 
 /**
  * Joins a definition into one line. A truncated definition gets a hash, so that changes beyond the limit are still
@@ -188,7 +188,7 @@ const maxDefinition = 400;
  */
 function definition(parts: readonly (string | null)[]): string {
   const text = parts.filter((part) => part !== null).join('; ');
-  if (text.length <= maxDefinition) return text;
+  if (text.length <= maxDefinitionLength) return text;
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 8);
-  return `${text.slice(0, maxDefinition)}… (${hash})`;
+  return `${text.slice(0, maxDefinitionLength)}… (${hash})`;
 }

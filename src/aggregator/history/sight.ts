@@ -25,7 +25,7 @@ export type WatchedList = Exclude<keyof Completeness, 'isQuorate'>;
 /** Returns the completeness of a cluster's lists. */
 export function completenessOf(cluster: Cluster): Completeness {
   const isQuorate = quorateOf(cluster);
-  const of = (...names: readonly SectionName[]): ListCompleteness => {
+  const combine = (...names: readonly SectionName[]): ListCompleteness => {
     const levels = names.map((name) => sectionCompleteness(cluster, name));
     return levels.includes('none') ? 'none' : levels.includes('partial') ? 'partial' : 'whole';
   };
@@ -37,12 +37,12 @@ export function completenessOf(cluster: Cluster): Completeness {
     resources.state === 'failed' && managerStatus.state === 'read' ? 'managerStatus' : 'resources';
   return {
     isQuorate,
-    nodes: isQuorate === null || managerFails ? 'none' : of('status', nodeStates),
-    guests: ifQuorate(of('resources')),
+    nodes: isQuorate === null || managerFails ? 'none' : combine('status', nodeStates),
+    guests: ifQuorate(combine('resources')),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
-    services: ifQuorate(withConfiguration(of('haStatus'), of('haResources'))),
-    rules: ifQuorate(of('haRules')),
-    groups: ifQuorate(of('haGroups')),
+    services: ifQuorate(withConfiguration(combine('haStatus'), combine('haResources'))),
+    rules: ifQuorate(combine('haRules')),
+    groups: ifQuorate(combine('haGroups')),
   };
 }
 

@@ -12,9 +12,9 @@ export interface KeyIdentity {
   readonly actor: string;
   readonly permissions: readonly Permission[];
   /** Who created or last rotated the key, and therefore saw it. `null` for a configured key. */
-  readonly madeBy: string | null;
+  readonly issuedBy: string | null;
   /** Everyone who could have obtained this key: its issuer, the issuer of that person's key, and so on. */
-  readonly makers: readonly string[];
+  readonly issuers: readonly string[];
 }
 
 /**
@@ -34,7 +34,7 @@ export interface ApiKeyVerifier {
    *
    * @param bypassCache also reject a key that another process has just revoked. Use it for writes.
    */
-  verify(presented: string, isFresh: boolean): Promise<KeyIdentity | null>;
+  verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null>;
   /** Fires with the ID of a key that became invalid, so that its streams can be closed. */
   readonly onDidRevoke: Event<string>;
 }
@@ -53,7 +53,7 @@ export interface ConfiguredKey {
  */
 export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
   const stored = keys.map(({ key, ...rest }, index) => ({
-    identity: { id: configuredKeyId(index), madeBy: null, makers: [], ...rest },
+    identity: { id: configuredKeyId(index), issuedBy: null, makers: [], ...rest },
     digest: sha256(key),
   }));
   const revoked = new Emitter<string>();
@@ -77,13 +77,13 @@ export function configuredKeyId(index: number): string {
 }
 
 /** Combines two verifiers. The first one that recognizes a key wins. */
-export function joinKeys(first: ApiKeyVerifier, second: ApiKeyVerifier): ApiKeyVerifier {
+export function combineVerifiers(first: ApiKeyVerifier, second: ApiKeyVerifier): ApiKeyVerifier {
   return {
     get isConfigured() {
       return first.isConfigured || second.isConfigured;
     },
-    async verify(presented, isFresh) {
-      return (await first.verify(presented, isFresh)) ?? second.verify(presented, isFresh);
+    async verify(presented, bypassCache) {
+      return (await first.verify(presented, bypassCache)) ?? second.verify(presented, bypassCache);
     },
     onDidRevoke: (listener) => {
       const subscriptions = [first.onDidRevoke(listener), second.onDidRevoke(listener)];

@@ -9,7 +9,7 @@ import { digestOf, matchesDigest } from './keyFormat.ts';
  * The secret that is required to register the first API key over HTTP. It is written to a file that only the owner of
  * this process can read, because any local program can connect to the loopback address.
  */
-export class FirstKeyOffer implements Disposable {
+export class BootstrapSecret implements Disposable {
   /** The path of the file with the secret. */
   readonly file: string;
   readonly #digest: string;

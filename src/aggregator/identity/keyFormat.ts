@@ -2,7 +2,7 @@ import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 /** Generates and hashes API keys. */
 
-const form = /^pbx_([0-9a-f]{12})_[\w-]{43}$/;
+const keyPattern = /^pbx_([0-9a-f]{12})_[\w-]{43}$/;
 
 /** A new key and its public ID. */
 export interface MintedKey {
@@ -21,7 +21,7 @@ export function mintKey(id: string = randomBytes(6).toString('hex')): MintedKey 
  * at registration.
  */
 export function keyIdOf(presented: string): string {
-  return form.exec(presented)?.[1] ?? sha256(presented).toString('hex', 0, 6);
+  return keyPattern.exec(presented)?.[1] ?? sha256(presented).toString('hex', 0, 6);
 }
 
 /**
@@ -35,8 +35,8 @@ export function digestOf(key: string): string {
 /** Compares in constant time. */
 export function matchesDigest(presented: string, digest: string): boolean {
   const stored = Buffer.from(digest, 'hex');
-  const given = sha256(presented);
-  return stored.length === given.length && timingSafeEqual(stored, given);
+  const actual = sha256(presented);
+  return stored.length === actual.length && timingSafeEqual(stored, actual);
 }
 
 function sha256(text: string): Buffer {

@@ -12,10 +12,10 @@ import { digestOf, keyIdOf, mintKey } from './keyFormat.ts';
 
 /** Creates, rotates and revokes the API keys in the store. */
 
-const handoverSchema = z.object({ to: z.string(), atMs: z.number() });
+const disclosureSchema = z.object({ to: z.string(), atMs: z.number() });
 
 /** Records that a key's secret was shown to a person. */
-export type Handover = z.infer<typeof handoverSchema>;
+export type KeyDisclosure = z.infer<typeof disclosureSchema>;
 
 /** A stored API key, without its secret. */
 export interface StoredKey {
@@ -29,7 +29,7 @@ export interface StoredKey {
   readonly rotatedAtMs: number | null;
   readonly rotatedBy: string | null;
   /** Rotations before the last one, oldest first. */
-  readonly earlierRotations: readonly Handover[];
+  readonly earlierRotations: readonly KeyDisclosure[];
   readonly lastUsedAtMs: number | null;
   readonly expiresAtMs: number | null;
   readonly revokedAtMs: number | null;
@@ -43,7 +43,7 @@ export interface NewKey {
 }
 
 /** The actor that the journal records for a change. */
-export interface KeyChanger {
+export interface AuditActor {
   readonly actor: string;
   readonly keyId: string | null;
 }
@@ -93,7 +93,7 @@ export class KeyRepository {
   /** Creates a key. The result holds the only copy of its secret. */
   async create(
     spec: NewKey,
-    by: KeyChanger,
+    by: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const { id, key } = mintKey();
     const action = { ...by, action: 'key_create', target: `key:${id}`, details: describe(spec) };
@@ -112,7 +112,7 @@ export class KeyRepository {
   async bootstrap(
     key: string | null,
     spec: NewKey,
-    by: KeyChanger,
+    by: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const minted = key === null ? mintKey() : { id: keyIdOf(key), key };
     const action = {
@@ -136,7 +136,7 @@ export class KeyRepository {
   }
 
   /** Replaces a key's secret, effective immediately. @throws KeyChangeError for unknown and revoked keys. */
-  async rotate(id: string, by: KeyChanger): Promise<{ readonly key: string; readonly stored: StoredKey }> {
+  async rotate(id: string, by: AuditActor): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const action = { ...by, action: 'key_rotate', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
@@ -146,7 +146,7 @@ export class KeyRepository {
         .updateTable('keys')
         .set({
           digest: digestOf(key),
-          rotated_at_ms: await this.#momentOfChange(db),
+          rotated_at_ms: await this.#changeTimestamp(db),
           rotated_by: by.actor,
           earlier_rotations_json: JSON.stringify(rotationsOf(before)),
         })
@@ -164,7 +164,7 @@ export class KeyRepository {
    * @param keepAdmin reject the change if no other admin key would remain.
    * @throws KeyChangeError for unknown and revoked keys, and for the last admin key.
    */
-  async revoke(id: string, by: KeyChanger, keepAdmin: boolean): Promise<StoredKey> {
+  async revoke(id: string, by: AuditActor, keepAdmin: boolean): Promise<StoredKey> {
     const action = { ...by, action: 'key_revoke', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
@@ -183,7 +183,7 @@ export class KeyRepository {
   }
 
   /** Updates the last-used time of keys. This is not journaled. */
-  async noteUse(ids: readonly string[], atMs: number): Promise<void> {
+  async recordUse(ids: readonly string[], atMs: number): Promise<void> {
     if (ids.length === 0) return;
     await this.#options.db
       .updateTable('keys')
@@ -198,7 +198,7 @@ export class KeyRepository {
     id: string,
     key: string,
     spec: NewKey,
-    by: KeyChanger,
+    by: AuditActor,
   ): Promise<StoredKey> {
     const row = await db
       .insertInto('keys')
@@ -208,7 +208,7 @@ export class KeyRepository {
         label: spec.label,
         permissions_json: JSON.stringify(spec.permissions),
         digest: digestOf(key),
-        created_at_ms: await this.#momentOfChange(db),
+        created_at_ms: await this.#changeTimestamp(db),
         created_by: by.actor,
         expires_at_ms: spec.expiresAtMs,
       })
@@ -221,7 +221,7 @@ export class KeyRepository {
    * Returns a timestamp that is never before the previous change, even if the clock was set back. Tracing issuers
    * depends on this order.
    */
-  async #momentOfChange(db: Transaction<StoreSchema>): Promise<number> {
+  async #changeTimestamp(db: Transaction<StoreSchema>): Promise<number> {
     const last = await db
       .selectFrom('keys')
       .select(({ fn }) => [fn.max('created_at_ms').as('created'), fn.max('rotated_at_ms').as('rotated')])
@@ -247,7 +247,7 @@ export function isUsable(key: StoredKey, nowMs: number): boolean {
 }
 
 /** Returns all rotations of a key, oldest first. */
-export function rotationsOf({ earlierRotations, rotatedAtMs, rotatedBy, createdBy }: StoredKey): Handover[] {
+export function rotationsOf({ earlierRotations, rotatedAtMs, rotatedBy, createdBy }: StoredKey): KeyDisclosure[] {
   return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
 
@@ -290,7 +290,7 @@ function toStoredKey(row: KeyRow): StoredKey {
     createdBy: row.created_by,
     rotatedAtMs: row.rotated_at_ms,
     rotatedBy: row.rotated_by,
-    earlierRotations: parseRows(handoverSchema, parseList(row.earlier_rotations_json ?? '[]')).rows,
+    earlierRotations: parseRows(disclosureSchema, parseList(row.earlier_rotations_json ?? '[]')).rows,
     lastUsedAtMs: row.last_used_at_ms,
     expiresAtMs: row.expires_at_ms,
     revokedAtMs: row.revoked_at_ms,

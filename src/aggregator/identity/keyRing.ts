@@ -5,18 +5,18 @@ import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { keyIdOf, matchesDigest } from './keyFormat.ts';
-import { makerOf, makersOf } from './keyMakers.ts';
+import { issuerOf, issuersOf } from './keyMakers.ts';
 import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';
 
 export interface KeyRingOptions {
-  readonly keys: Pick<KeyRepository, 'list' | 'find' | 'noteUse'>;
+  readonly keys: Pick<KeyRepository, 'list' | 'find' | 'recordUse'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /** How often keys are reloaded from the store, and how often their usage is written back. */
 const refreshIntervalMs = 2_000;
-const noteEveryMs = 60_000;
+const usageFlushIntervalMs = 60_000;
 
 /**
  * An in-memory cache of the stored API keys. Read requests use the cache, which lags the store by up to two seconds.
@@ -29,7 +29,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #expired = new Set<string>();
   readonly #revoked = new Emitter<string>();
   readonly #added = new Emitter<string>();
-  #notedAtMs: number;
+  #usageFlushedAtMs: number;
   /** The reload in progress, and the one queued after it for callers that arrived in the meantime. */
   #currentRead: Promise<void> = Promise.resolve();
   #queuedRead: Promise<void> | null = null;
@@ -39,7 +39,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   constructor(options: KeyRingOptions) {
     this.#options = options;
     this.#poller = new Poller(options.clock, () => this.#round().then(() => refreshIntervalMs));
-    this.#notedAtMs = options.clock.monotonicMs();
+    this.#usageFlushedAtMs = options.clock.monotonicMs();
   }
 
   get isConfigured(): boolean {
@@ -61,13 +61,13 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     this.#poller.start(refreshIntervalMs);
   }
 
-  async verify(presented: string, isFresh: boolean): Promise<KeyIdentity | null> {
+  async verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null> {
     const id = keyIdOf(presented);
     const known = this.#known.get(id);
-    if (known === undefined || !matchesDigest(presented, known.digest)) await this.#readAgain();
-    else if (isFresh) {
-      const now = await this.#options.keys.find(id);
-      if (now !== null) this.#take(now);
+    if (known === undefined || !matchesDigest(presented, known.digest)) await this.#reload();
+    else if (bypassCache) {
+      const current = await this.#options.keys.find(id);
+      if (current !== null) this.#update(current);
     }
     const stored = this.#known.get(id);
     if (stored === undefined || !matchesDigest(presented, stored.digest)) return null;
@@ -80,23 +80,23 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
       label,
       actor,
       permissions,
-      madeBy: makerOf(stored),
-      get makers() {
-        return makersOf(stored, all.values());
+      issuedBy: issuerOf(stored),
+      get issuers() {
+        return issuersOf(stored, all.values());
       },
     };
   }
 
   /** Reloads the keys. Call it after a change, so that the change applies immediately. */
   async refresh(): Promise<void> {
-    for (const stored of await this.#options.keys.list()) this.#take(stored);
+    for (const stored of await this.#options.keys.list()) this.#update(stored);
   }
 
   /**
    * Reloads the keys after a cache miss, because another process may have just created the key. Waiting callers share
    * one reload, so invalid keys do not cause one query each.
    */
-  #readAgain(): Promise<void> {
+  #reload(): Promise<void> {
     this.#queuedRead ??= this.#currentRead.then(() => {
       this.#queuedRead = null;
       const read = this.refresh();
@@ -112,7 +112,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     this.#added.dispose();
   }
 
-  #take(stored: StoredKey): void {
+  #update(stored: StoredKey): void {
     const before = this.#known.get(stored.id);
     this.#known.set(stored.id, stored);
     if (before === undefined) this.#added.fire(stored.id);
@@ -122,14 +122,14 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   async #round(): Promise<void> {
     const { clock, keys, logger } = this.#options;
-    this.#endExpired();
+    this.#revokeExpired();
     try {
       await this.refresh();
-      if (this.#used.size > 0 && clock.monotonicMs() - this.#notedAtMs >= noteEveryMs) {
+      if (this.#used.size > 0 && clock.monotonicMs() - this.#usageFlushedAtMs >= usageFlushIntervalMs) {
         const used = [...this.#used];
         this.#used.clear();
-        this.#notedAtMs = clock.monotonicMs();
-        await keys.noteUse(used, clock.now());
+        this.#usageFlushedAtMs = clock.monotonicMs();
+        await keys.recordUse(used, clock.now());
       }
       this.#isFailing = false;
     } catch (error) {
@@ -140,7 +140,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   }
 
   /** Reports expired keys as revoked, so that their open streams are closed. */
-  #endExpired(): void {
+  #revokeExpired(): void {
     const nowMs = this.#options.clock.now();
     for (const { id, expiresAtMs } of this.#known.values()) {
       if (expiresAtMs === null || expiresAtMs > nowMs) this.#expired.delete(id);

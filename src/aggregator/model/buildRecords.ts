@@ -37,8 +37,8 @@ export function buildRecords(
 function missingPrivilegesOf(records: FleetRecords, previous: FleetRecords): MissingRight[] | null {
   const reported = records.clusters[0]?.missingRights ?? null;
   if (reported === null) return rightShownMissing(records.resources, records.guests);
-  const shown = inferMissingPrivileges(records, previous);
-  return [...reported, ...shown.filter(({ part }) => !reported.some((right) => right.part === part))];
+  const inferred = inferMissingPrivileges(records, previous);
+  return [...reported, ...inferred.filter(({ part }) => !reported.some((entry) => entry.part === part))];
 }
 
 /** Keeps the first record for each ID. A duplicate would otherwise appear as a change in every diff. */

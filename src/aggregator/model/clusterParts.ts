@@ -37,7 +37,7 @@ export interface ClusterParts {
   readonly sections: Readonly<Record<SectionName, Section>>;
 }
 
-const olderNode = fleetError('httpError', clusterRecordMessages.olderNode(), { httpStatus: 501 });
+const olderNodeError = fleetError('httpError', clusterRecordMessages.olderNode(), { httpStatus: 501 });
 
 export const neverRead: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
 
@@ -70,12 +70,12 @@ export const emptyParts: ClusterParts = {
 };
 
 /** The result for one list. The raw rows are dropped early because they take up most of the memory. */
-export type RoundAnswer<Name extends SectionName = SectionName> =
+export type SectionResult<Name extends SectionName = SectionName> =
   | { readonly state: 'read'; readonly parsed: ParsedLists[Name] }
   | Exclude<ListResult<Name>, { readonly state: 'read' }>;
 
 /** The results of one round. Lists that were not requested are absent. */
-export type RoundAnswers = { readonly [Name in SectionName]?: RoundAnswer<Name> };
+export type RoundResults = { readonly [Name in SectionName]?: SectionResult<Name> };
 
 /** The sections whose rows are all of one kind. */
 type ListedSection = Exclude<SectionName, 'resources'>;
@@ -88,30 +88,30 @@ type RowOf<Name extends ListedSection> = ParsedLists[Name]['rows'][number];
  * response with only malformed rows counts as failed, because it would otherwise look empty. A list that this Proxmox
  * version lacks is empty, not failed.
  */
-export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: number): ClusterParts {
+export function applyRound(known: ClusterParts, results: RoundResults, nowMs: number): ClusterParts {
   const parts = { ...known, sections: { ...known.sections } };
-  const take = <Name extends ListedSection>(
+  const merge = <Name extends ListedSection>(
     name: Name,
-    isAnswer: (rows: readonly RowOf<Name>[]) => boolean = () => true,
+    isUsable: (rows: readonly RowOf<Name>[]) => boolean = () => true,
   ): readonly RowOf<Name>[] | undefined => {
-    const answer: RoundAnswer<Name> | undefined = answers[name];
-    if (answer === undefined) return undefined;
-    if (answer.state === 'failed') {
-      parts.sections[name] = failedSection(known.sections[name], answer.error, nowMs);
+    const result: SectionResult<Name> | undefined = results[name];
+    if (result === undefined) return undefined;
+    if (result.state === 'failed') {
+      parts.sections[name] = failedSection(known.sections[name], result.error, nowMs);
       return undefined;
     }
-    if (name === 'haRules' && answer.state === 'notOffered' && (known.haRules?.length ?? 0) > 0) {
+    if (name === 'haRules' && result.state === 'notOffered' && (known.haRules?.length ?? 0) > 0) {
       // During an upgrade, the responding node may not support rules yet. The rules still exist.
-      parts.sections[name] = failedSection(known.sections[name], olderNode, nowMs);
+      parts.sections[name] = failedSection(known.sections[name], olderNodeError, nowMs);
       return undefined;
     }
-    if (answer.state !== 'read') {
-      parts.sections[name] = { state: answer.state, readAtMs: nowMs, error: null, droppedRows: 0 };
+    if (result.state !== 'read') {
+      parts.sections[name] = { state: result.state, readAtMs: nowMs, error: null, droppedRows: 0 };
       return [];
     }
-    const { rows, dropped }: PveRows<RowOf<Name>> = answer.parsed;
-    const usable = isAnswer(rows) ? rows.length : 0;
-    const reason = whyNothing(usable, dropped + rows.length - usable, !neverEmpty.includes(name));
+    const { rows, dropped }: PveRows<RowOf<Name>> = result.parsed;
+    const usable = isUsable(rows) ? rows.length : 0;
+    const reason = unusableReason(usable, dropped + rows.length - usable, !neverEmpty.includes(name));
     if (reason !== null) {
       parts.sections[name] = failedSection(
         known.sections[name],
@@ -124,27 +124,27 @@ export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: nu
     return rows;
   };
   // A valid status always includes the responding node.
-  parts.status = take('status', (rows) => rows.some(({ type }) => type === 'node')) ?? known.status;
-  parts.haStatus = take('haStatus') ?? known.haStatus;
-  parts.haResources = take('haResources') ?? known.haResources;
-  parts.haGroups = take('haGroups') ?? known.haGroups;
-  parts.haRules = take('haRules') ?? known.haRules;
-  const configNodes = take('configNodes');
+  parts.status = merge('status', (rows) => rows.some(({ type }) => type === 'node')) ?? known.status;
+  parts.haStatus = merge('haStatus') ?? known.haStatus;
+  parts.haResources = merge('haResources') ?? known.haResources;
+  parts.haGroups = merge('haGroups') ?? known.haGroups;
+  parts.haRules = merge('haRules') ?? known.haRules;
+  const configNodes = merge('configNodes');
   if (configNodes !== undefined) {
     parts.configNodes = configNodes;
     parts.configNodesVersion = configVersion(parts.status);
   }
-  const device = take('qdevice')?.[0];
+  const device = merge('qdevice')?.[0];
   if (device !== undefined) Object.assign(parts, deviceAfter(known, device, configVersion(parts.status)));
-  const manager = take('managerStatus')?.[0]?.manager_status;
+  const manager = merge('managerStatus')?.[0]?.manager_status;
   parts.managerNodes = manager?.node_status ?? known.managerNodes;
   parts.managerServices = manager?.service_status ?? known.managerServices;
-  takeResources(parts, known, answers.resources, nowMs);
+  mergeResources(parts, known, results.resources, nowMs);
   return parts;
 }
 
 /** Clears the manager status. It is read only while needed, so its old rows and errors must not linger. */
-export function forgetManager(parts: ClusterParts): ClusterParts {
+export function clearManagerStatus(parts: ClusterParts): ClusterParts {
   const sections = { ...parts.sections, managerStatus: neverRead };
   return { ...parts, managerNodes: null, managerServices: null, sections };
 }
@@ -153,7 +153,7 @@ export function forgetManager(parts: ClusterParts): ClusterParts {
 const neverEmpty: readonly SectionName[] = ['status', 'haStatus'];
 
 /** Returns why a response is unusable, or `null` if it is usable. A legitimately empty list is usable. */
-function whyNothing(usable: number, dropped: number, mayBeEmpty: boolean): string | null {
+function unusableReason(usable: number, dropped: number, mayBeEmpty: boolean): string | null {
   if (usable > 0) return null;
   if (dropped > 0) return clusterRecordMessages.noValidRows({ count: dropped });
   return mayBeEmpty ? null : clusterRecordMessages.emptyResponse();
@@ -164,30 +164,30 @@ function whyNothing(usable: number, dropped: number, mayBeEmpty: boolean): strin
  * and that kind keeps its last rows. The other kind is still updated, so that fencing is reported even if the guests
  * are unreadable.
  */
-function takeResources(
+function mergeResources(
   parts: { -readonly [Part in keyof ClusterParts]: ClusterParts[Part] } & {
     sections: Record<SectionName, Section>;
   },
   known: ClusterParts,
-  answer: RoundAnswer<'resources'> | undefined,
+  result: SectionResult<'resources'> | undefined,
   nowMs: number,
 ): void {
-  if (answer === undefined) return;
+  if (result === undefined) return;
   const before = known.sections.resources;
-  if (answer.state !== 'read') {
+  if (result.state !== 'read') {
     parts.sections.resources =
-      answer.state === 'failed'
-        ? failedSection(before, answer.error, nowMs)
-        : { state: answer.state, readAtMs: nowMs, error: null, droppedRows: 0 };
+      result.state === 'failed'
+        ? failedSection(before, result.error, nowMs)
+        : { state: result.state, readAtMs: nowMs, error: null, droppedRows: 0 };
     return;
   }
-  const { guests, nodes, storages, others, untyped } = answer.parsed;
+  const { guests, nodes, storages, others, untyped } = result.parsed;
   const droppedRows = guests.dropped + nodes.dropped + storages.dropped + untyped;
   const usable = guests.rows.length + nodes.rows.length + storages.rows.length + others;
   // A row without a type could be of either kind.
   const reasonOf = ({ rows, dropped }: PveRows<unknown>): string | null =>
-    whyNothing(rows.length, dropped + untyped, true);
-  const reason = whyNothing(usable, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
+    unusableReason(rows.length, dropped + untyped, true);
+  const reason = unusableReason(usable, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
   const isReported = (rows: PveRows<unknown>): boolean => usable > 0 && reasonOf(rows) === null;
   if (isReported(guests)) parts.guests = guests.rows;
   if (isReported(nodes)) parts.nodeRows = nodes.rows;

@@ -63,14 +63,14 @@ export function buildCluster(
  * Whether a missing row is really absent: the quorum row, which Proxmox always sends, is present and no rows were
  * dropped.
  */
-function isHaStatusWhole(parts: ClusterParts): boolean {
+function isHaStatusComplete(parts: ClusterParts): boolean {
   return parts.sections.haStatus.droppedRows === 0 && haRow(parts, 'quorum') !== undefined;
 }
 
 function buildMaster(parts: ClusterParts): HaMaster {
   const row = haRow(parts, 'master');
   if (row === undefined) {
-    const state = isHaStatusWhole(parts) ? 'never' : 'unknown';
+    const state = isHaStatusComplete(parts) ? 'never' : 'unknown';
     return { node: null, state, scheduler: 'unknown', timestampS: null, rawStatus: null };
   }
   const text = parseHaStatusText(row.status ?? '');
@@ -88,20 +88,20 @@ const fencingStates = ['armed', 'standby', 'disarming', 'disarmed'] as const;
 function buildFencing(parts: ClusterParts, context: BuildContext, previous: Cluster | undefined): HaFencing {
   const row = haRow(parts, 'fencing');
   if (row === undefined) {
-    const state = isHaStatusWhole(parts) ? 'notOffered' : 'unknown';
+    const state = isHaStatusComplete(parts) ? 'notOffered' : 'unknown';
     return { state, resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   }
   const state = fencingStates.find((candidate) => candidate === row['armed-state']) ?? 'unknown';
   const mode = row.resource_mode;
-  const switchedOff = state === 'disarming' || state === 'disarmed';
+  const isDisarmed = state === 'disarming' || state === 'disarmed';
   const before = previous?.fencing;
-  const wasOff = before?.state === 'disarming' || before?.state === 'disarmed';
+  const wasDisarmed = before?.state === 'disarming' || before?.state === 'disarmed';
   return {
     state,
     resourceMode: mode === null ? null : mode === 'freeze' || mode === 'ignore' ? mode : 'unknown',
     rawStatus: row.status,
-    sinceMs: switchedOff ? (wasOff ? (before?.sinceMs ?? context.nowMs) : context.nowMs) : null,
-    lastArmedMs: switchedOff ? lastArmedMs(previous) : null,
+    sinceMs: isDisarmed ? (wasDisarmed ? (before?.sinceMs ?? context.nowMs) : context.nowMs) : null,
+    lastArmedMs: isDisarmed ? lastArmedMs(previous) : null,
   };
 }
 

@@ -28,14 +28,14 @@ function diffList<List extends FleetListName>(
   removed: string[],
 ): void {
   const old: readonly FleetRecords[List][number][] = before[name];
-  const now: readonly FleetRecords[List][number][] = after[name];
-  if (old === now) return;
+  const current: readonly FleetRecords[List][number][] = after[name];
+  if (old === current) return;
   // Most records are the same objects at the same index, so only the others are looked up.
   const known = new Map(
-    old.filter((record, index) => record !== now[index]).map((record) => [record.id, record]),
+    old.filter((record, index) => record !== current[index]).map((record) => [record.id, record]),
   );
   const target: FleetRecords[List][number][] = upserted[name];
-  for (const record of now.filter((candidate, index) => candidate !== old[index])) {
+  for (const record of current.filter((candidate, index) => candidate !== old[index])) {
     const counterpart = known.get(record.id);
     known.delete(record.id);
     if (counterpart === undefined || !deepEqual(counterpart, record)) target.push(record);
@@ -44,19 +44,19 @@ function diffList<List extends FleetListName>(
 }
 
 /** Returns the previous object if the new record is equal, so that diffing costs only as much as what changed. */
-export function keepEqual<T>(known: T | undefined, record: T): T {
+export function reuseIfEqual<T>(known: T | undefined, record: T): T {
   return known !== undefined && deepEqual(known, record) ? known : record;
 }
 
 type Named = Pick<Guest, 'vmid' | 'name'>;
 
 /** Whether two lists have the same VMIDs and names in the same order. */
-export function haveSameNames(before: readonly Named[], now: readonly Named[]): boolean {
+export function haveSameNames(before: readonly Named[], current: readonly Named[]): boolean {
   return (
-    before === now ||
-    (before.length === now.length &&
+    before === current ||
+    (before.length === current.length &&
       before.every(
-        (row, index) => row === now[index] || (row.vmid === now[index]?.vmid && row.name === now[index].name),
+        (row, index) => row === current[index] || (row.vmid === current[index]?.vmid && row.name === current[index].name),
       ))
   );
 }

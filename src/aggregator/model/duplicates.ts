@@ -36,8 +36,8 @@ export function comparisonKey(records: FleetRecords): string {
   const urls = cluster?.endpoints.map(({ url, error }) => [url, error?.code === 'unexpectedShape']);
   // Proxmox returns nodes in varying order.
   const nodes = records.nodes.map(({ name, sslFingerprint }) => `${name} ${sslFingerprint}`).sort();
-  const isSure = cluster !== undefined && !isMisrouted(cluster);
-  return JSON.stringify([isSure, cluster?.authority, urls, nodes, records.guests.length > 0]);
+  const isReliable = cluster !== undefined && !isMisrouted(cluster);
+  return JSON.stringify([isReliable, cluster?.authority, urls, nodes, records.guests.length > 0]);
 }
 
 /** Whether the cluster's addresses may lead to another cluster. */
@@ -55,10 +55,10 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
   for (const cluster of clusters) {
     const evidence = evidenceOf(cluster);
     const original = evidence
-      .flatMap((each) => byEvidence.get(each) ?? [])
+      .flatMap((item) => byEvidence.get(item) ?? [])
       .find((other) => isSame(cluster, other));
     if (original !== undefined) duplicates.set(cluster.key, duplicates.get(original.key) ?? original.key);
-    for (const each of evidence) byEvidence.set(each, [...(byEvidence.get(each) ?? []), cluster]);
+    for (const item of evidence) byEvidence.set(item, [...(byEvidence.get(item) ?? []), cluster]);
   }
   return duplicates;
 }
@@ -67,12 +67,12 @@ function evidenceOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCl
   return [
     ...urls,
     ...(authority === null ? [] : [`authority ${authority}`]),
-    ...[...nodes].flatMap(([name, print]) => (print === null ? [] : [`node ${print} ${name}`])),
+    ...[...nodes].flatMap(([name, certificate]) => (certificate === null ? [] : [`node ${certificate} ${name}`])),
   ];
 }
 
-function isSame(one: FingerprintedCluster, other: FingerprintedCluster): boolean {
-  return one.urls.some((url) => other.urls.includes(url))
-    ? haveSameGuests(one.fingerprint.guests, other.fingerprint.guests)
-    : looksLikeOne(one.fingerprint, other.fingerprint);
+function isSame(first: FingerprintedCluster, other: FingerprintedCluster): boolean {
+  return first.urls.some((url) => other.urls.includes(url))
+    ? haveSameGuests(first.fingerprint.guests, other.fingerprint.guests)
+    : looksLikeOne(first.fingerprint, other.fingerprint);
 }

@@ -8,8 +8,8 @@ import type { PveHaGroup } from '../../pve/haConfig.ts';
 import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
-import { haveSameNames, keepEqual } from './diff.ts';
-import { changedLocalResources, guestLocalResources, sharedStorages, type TieSources, tieSources } from './tieRecords.ts';
+import { haveSameNames, reuseIfEqual } from './diff.ts';
+import { changedLocalResources, guestLocalResources, sharedStorages, type LocalResourceSources, localResourceSources } from './tieRecords.ts';
 
 /** Builds the records of guests and HA resources, and reuses the objects that did not change. */
 
@@ -18,8 +18,8 @@ type ResourceSources = Pick<ClusterParts, 'guests' | 'haResources' | 'managerSer
   /** Only the name and failback setting, because the order of a group's nodes varies between responses. */
   readonly groups: readonly { readonly name: string; readonly nofailback: PveHaGroup['nofailback'] }[];
   readonly services: readonly PveHaStatusRow[];
-  readonly isListWhole: boolean;
-  readonly areGroupsWhole: boolean;
+  readonly isListComplete: boolean;
+  readonly areGroupsComplete: boolean;
 };
 
 /** The inputs that each list of HA resources was built from. */
@@ -38,32 +38,32 @@ export function buildResources(
     managerServices,
     groups: (haGroups ?? []).map(({ group, nofailback }) => ({ name: group, nofailback })),
     services: (parts.haStatus ?? []).filter(({ type }) => type === 'service'),
-    isListWhole: sections.haResources.state === 'read' && sections.haResources.droppedRows === 0,
-    areGroupsWhole: haGroups !== null && sections.haGroups.droppedRows === 0,
+    isListComplete: sections.haResources.state === 'read' && sections.haResources.droppedRows === 0,
+    areGroupsComplete: haGroups !== null && sections.haGroups.droppedRows === 0,
   };
   const before = sourcesOf.get(previous.resources);
   const resources =
     before !== undefined && isSameSource(before, sources)
       ? previous.resources
-      : makeResources(parts, sources, context, previous);
+      : createResources(parts, sources, context, previous);
   sourcesOf.set(resources, sources);
   return resources;
 }
 
-function isSameSource(before: ResourceSources, now: ResourceSources): boolean {
+function isSameSource(before: ResourceSources, current: ResourceSources): boolean {
   return (
-    before.haResources === now.haResources &&
-    deepEqual(before.groups, now.groups) &&
-    deepEqual(before.managerServices, now.managerServices) &&
-    before.isListWhole === now.isListWhole &&
-    before.areGroupsWhole === now.areGroupsWhole &&
-    before.services.length === now.services.length &&
-    before.services.every((row, index) => row === now.services[index]) &&
-    haveSameNames(before.guests ?? [], now.guests ?? [])
+    before.haResources === current.haResources &&
+    deepEqual(before.groups, current.groups) &&
+    deepEqual(before.managerServices, current.managerServices) &&
+    before.isListComplete === current.isListComplete &&
+    before.areGroupsComplete === current.areGroupsComplete &&
+    before.services.length === current.services.length &&
+    before.services.every((row, index) => row === current.services[index]) &&
+    haveSameNames(before.guests ?? [], current.guests ?? [])
   );
 }
 
-function makeResources(
+function createResources(
   parts: ClusterParts,
   sources: ResourceSources,
   context: BuildContext,
@@ -75,7 +75,7 @@ function makeResources(
   const rows = new Map<string, PveHaStatusRow>();
   for (const row of sources.services) if (row.sid !== null) rows.set(row.sid, row);
   const failback = failbackOfGroups(sources);
-  const { isListWhole } = sources;
+  const { isListComplete } = sources;
   const sids = new Set([...rows.keys(), ...configs.keys()]);
   return [...sids].map((sid) => {
     const row = rows.get(sid);
@@ -87,7 +87,7 @@ function makeResources(
     const group = row?.group ?? config?.group ?? null;
     const setting = <T>(inRow: T | null | undefined, inConfig: T | null | undefined, unset: T): T | null =>
       settingOf([inRow, inConfig], config === undefined ? null : unset);
-    return keepEqual<HaResource>(known, {
+    return reuseIfEqual<HaResource>(known, {
       id: `ha:${context.key}/${sid}`,
       cluster: context.key,
       sid,
@@ -107,7 +107,7 @@ function makeResources(
       target: parts.managerServices?.[sid]?.target ?? null,
       maintenanceNode: parts.managerServices?.[sid]?.maintenance_node ?? null,
       // Only a complete list or the manager itself proves that a resource was removed.
-      configured: config !== undefined ? true : isListWhole || state === 'deleting' ? false : null,
+      configured: config !== undefined ? true : isListComplete || state === 'deleting' ? false : null,
       stateSinceMs: known !== undefined && known.state === state ? known.stateSinceMs : context.nowMs,
     });
   });
@@ -130,16 +130,16 @@ function settingOf<T>(reported: readonly (T | null | undefined)[], unset: T | nu
  */
 function failbackOfGroups({
   groups,
-  areGroupsWhole: isWhole,
+  areGroupsComplete: isComplete,
 }: ResourceSources): (group: string | null, own: boolean | null) => boolean | null {
   return (group, own) =>
-    group === null || isWhole || groups.some(({ name }) => name === group)
+    group === null || isComplete || groups.some(({ name }) => name === group)
       ? reportedFailback({ group, failback: own }, groups)
       : null;
 }
 
 /** The inputs of the guest records, in addition to their rows. */
-interface GuestSources extends TieSources {
+interface GuestSources extends LocalResourceSources {
   readonly managed: ReadonlySet<number | null>;
   readonly configRead: boolean;
 }
@@ -160,7 +160,7 @@ export function buildGuests(
   resources: readonly HaResource[],
   previous: FleetRecords,
 ): Guest[] {
-  const knownGuest = finder(previous.guests);
+  const knownGuest = createGuestLookup(previous.guests);
   const shared = sharedStorages(parts.storages);
   const managed = managedGuests(resources);
   // A dropped row could be the HA resource of any guest.
@@ -168,16 +168,16 @@ export function buildGuests(
   const configRead = haResources.state === 'read' && haResources.droppedRows === 0;
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
-  const sources = { rows, managed, configRead, ...tieSources(context.localResources, shared) };
+  const sources = { rows, managed, configRead, ...localResourceSources(context.localResources, shared) };
   const before = guestSourcesOf.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
-  const retied =
+  const changedVmids =
     before?.managed === managed && before.configRead === configRead ? changedLocalResources(before, sources) : null;
   let isSameList = rows.length === previous.guests.length;
   for (let index = 0; index < rows.length; index += 1) {
     const row = rows[index] as PveGuestRow;
     // The fast path: in a large fleet, comparing row identity is much cheaper than comparing fields.
-    if (retied !== null && rowsBefore[index] === row && knownGuest.areInPlace && !retied.has(row.vmid)) {
+    if (changedVmids !== null && rowsBefore[index] === row && knownGuest.areInPlace && !changedVmids.has(row.vmid)) {
       guests.push(previous.guests[index] as Guest);
       continue;
     }
@@ -188,7 +188,7 @@ export function buildGuests(
     const isSame =
       known !== undefined &&
       known.haManaged === haManaged &&
-      ((rowsBefore[index] === row && previous.guests[index] === known) || isOfRow(known, row)) &&
+      ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
       deepEqual(known.ties, ties);
     isSameList &&= isSame && previous.guests[index] === known;
     guests.push(
@@ -206,7 +206,7 @@ export function buildGuests(
             haState: row.hastate ?? null,
             template: row.template ?? false,
             lock: row.lock,
-            tags: known !== undefined && areTagsOf(known.tags, row.tags) ? known.tags : splitTags(row.tags),
+            tags: known !== undefined && tagsMatch(known.tags, row.tags) ? known.tags : splitTags(row.tags),
             pool: row.pool,
             cpuRatio: row.cpu,
             maxCpu: row.maxcpu,
@@ -222,13 +222,13 @@ export function buildGuests(
     return previous.guests;
   }
   // If every VMID kept its position, the list is still free of duplicates.
-  if (!knownGuest.areInPlace) return uniqueByNumber(guests);
+  if (!knownGuest.areInPlace) return uniqueByVmid(guests);
   guestSourcesOf.set(guests, sources);
   return guests;
 }
 
 /** Whether a record already has all the values of its row. */
-function isOfRow(known: Guest, row: PveGuestRow): boolean {
+function matchesRow(known: Guest, row: PveGuestRow): boolean {
   return (
     known.kind === row.type &&
     known.node === row.node &&
@@ -243,7 +243,7 @@ function isOfRow(known: Guest, row: PveGuestRow): boolean {
     known.maxCpu === row.maxcpu &&
     known.maxMemoryBytes === row.maxmem &&
     known.maxDiskBytes === row.maxdisk &&
-    areTagsOf(known.tags, row.tags)
+    tagsMatch(known.tags, row.tags)
   );
 }
 
@@ -253,37 +253,37 @@ function nameOf(row: PveGuestRow, known: Guest | undefined): string | null {
 }
 
 /** Looks up guests by VMID. It checks the expected index first and builds a map only after a miss. */
-function finder(guests: readonly Guest[]): {
+function createGuestLookup(guests: readonly Guest[]): {
   find(vmid: number, index: number): Guest | undefined;
   /** Whether every guest so far was at its expected index. */
   readonly areInPlace: boolean;
 } {
-  let byNumber: Map<number, Guest> | null = null;
+  let byVmid: Map<number, Guest> | null = null;
   return {
     find(vmid, index) {
       const guest = guests[index];
-      if (byNumber === null && guest?.vmid === vmid) return guest;
-      byNumber ??= new Map(guests.map((each) => [each.vmid, each]));
-      return byNumber.get(vmid);
+      if (byVmid === null && guest?.vmid === vmid) return guest;
+      byVmid ??= new Map(guests.map((entry) => [entry.vmid, entry]));
+      return byVmid.get(vmid);
     },
     get areInPlace() {
-      return byNumber === null;
+      return byVmid === null;
     },
   };
 }
 
-function uniqueByNumber(guests: readonly Guest[]): Guest[] {
+function uniqueByVmid(guests: readonly Guest[]): Guest[] {
   const seen = new Set<number>();
   return guests.filter(({ vmid }) => !seen.has(vmid) && seen.add(vmid));
 }
 
-const managedNumbers = new WeakMap<readonly HaResource[], ReadonlySet<number | null>>();
+const managedVmidsCache = new WeakMap<readonly HaResource[], ReadonlySet<number | null>>();
 
 function managedGuests(resources: readonly HaResource[]): ReadonlySet<number | null> {
-  const known = managedNumbers.get(resources);
+  const known = managedVmidsCache.get(resources);
   if (known !== undefined) return known;
   const managed = new Set(resources.map(({ vmid }) => vmid));
-  managedNumbers.set(resources, managed);
+  managedVmidsCache.set(resources, managed);
   return managed;
 }
 
@@ -291,7 +291,7 @@ function splitTags(tags: string | null): string[] {
   return (tags ?? '').split(/[;,\s]+/).filter((tag) => tag !== '');
 }
 
-function areTagsOf(known: readonly string[], tags: string | null): boolean {
+function tagsMatch(known: readonly string[], tags: string | null): boolean {
   if (known.length < 2 && (known[0] ?? '') === (tags ?? '')) return true;
   return deepEqual(known, splitTags(tags));
 }

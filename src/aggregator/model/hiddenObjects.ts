@@ -19,14 +19,14 @@ function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
  * @param previous the previous records. A guest must be hidden in both, because it may have been deleted between two
  * requests.
  */
-export function inferMissingPrivileges(now: FleetRecords, previous: FleetRecords): MissingRight[] {
-  const hidden = hiddenIn(now);
+export function inferMissingPrivileges(current: FleetRecords, previous: FleetRecords): MissingRight[] {
+  const hidden = hiddenIn(current);
   const before = hidden.length === 0 ? [] : hiddenIn(previous);
-  const vmid = hidden.find((each) => before.includes(each));
-  const online = now.nodes.filter(({ status }) => status === 'online');
-  const silent = online.filter(({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null);
+  const vmid = hidden.find((candidate) => before.includes(candidate));
+  const online = current.nodes.filter(({ status }) => status === 'online');
+  const withoutMetrics = online.filter(({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null);
   // If no node has metrics, another cause is more likely.
-  const node = silent.length < online.length ? silent[0] : undefined;
+  const node = withoutMetrics.length < online.length ? withoutMetrics[0] : undefined;
   const some = { extent: 'some' } as const;
   return [
     ...(vmid === undefined

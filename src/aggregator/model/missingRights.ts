@@ -9,7 +9,7 @@ import type { PvePermissions } from '../../pve/permissions.ts';
  * The privilege and path that are required to see all of each kind of data, according to the Proxmox API
  * documentation.
  */
-const needed: readonly (readonly [part: HiddenPart, privilege: string, path: string])[] = [
+const readPrivileges: readonly (readonly [part: HiddenPart, privilege: string, path: string])[] = [
   ['guests', 'VM.Audit', '/vms'],
   ['load', 'Sys.Audit', '/nodes'],
   ['storages', 'Datastore.Audit', '/storage'],
@@ -20,17 +20,17 @@ const needed: readonly (readonly [part: HiddenPart, privilege: string, path: str
 
 /** Returns the privileges that are missing for reading the whole cluster. */
 export function missingRights(permissions: PvePermissions): MissingRight[] {
-  return needed.flatMap(([part, privilege, path]): MissingRight[] => {
-    const isGiven = permissions.get(path)?.get(privilege);
-    const objects = path === '/' ? [] : [...permissions].filter(([each]) => each.startsWith(`${path}/`));
+  return readPrivileges.flatMap(([part, privilege, path]): MissingRight[] => {
+    const isGranted = permissions.get(path)?.get(privilege);
+    const objects = path === '/' ? [] : [...permissions].filter(([objectPath]) => objectPath.startsWith(`${path}/`));
     // Without propagation, a privilege applies only to the path itself, which is sufficient only for `/`.
-    if (isGiven === true || (path === '/' && isGiven !== undefined)) {
+    if (isGranted === true || (path === '/' && isGranted !== undefined)) {
       // A role on an object replaces inherited roles.
       const [hidden] = objects.filter(([, privileges]) => !privileges.has(privilege));
       return hidden === undefined ? [] : [{ part, extent: 'some', privilege, path: hidden[0] }];
     }
-    const isSome = objects.some(([, privileges]) => privileges.has(privilege));
-    return [{ part, extent: isSome ? 'some' : 'all', privilege, path }];
+    const isPartial = objects.some(([, privileges]) => privileges.has(privilege));
+    return [{ part, extent: isPartial ? 'some' : 'all', privilege, path }];
   });
 }
 

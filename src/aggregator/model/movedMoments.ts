@@ -6,53 +6,53 @@ import type { ClusterParts } from './clusterParts.ts';
 /** Shifts the timestamps in cluster records after the system clock was set back. */
 
 /** Maps a timestamp to its shifted value. */
-type Move = (moment: number | null) => number | null;
+type TimeShift = (timeMs: number | null) => number | null;
 
 /** Returns a shift by this many milliseconds. */
-export function moveBy(byMs: number): Move {
-  return (moment) => (moment === null ? null : moment + byMs);
+export function shiftBy(byMs: number): TimeShift {
+  return (timeMs) => (timeMs === null ? null : timeMs + byMs);
 }
 
 /** Shifts the start time of an error. */
-export function moveError<T extends FleetError | null>(error: T, move: Move): T {
-  return error === null ? error : { ...error, sinceMs: move(error.sinceMs) };
+export function shiftError<T extends FleetError | null>(error: T, shift: TimeShift): T {
+  return error === null ? error : { ...error, sinceMs: shift(error.sinceMs) };
 }
 
 /** Shifts the read and error times of all sections. */
-export function moveSections(sections: ClusterParts['sections'], move: Move): ClusterParts['sections'] {
-  const moved = Object.entries(sections).map(([name, section]) => [
+export function shiftSections(sections: ClusterParts['sections'], shift: TimeShift): ClusterParts['sections'] {
+  const shifted = Object.entries(sections).map(([name, section]) => [
     name,
-    { ...section, readAtMs: move(section.readAtMs), error: moveError(section.error, move) },
+    { ...section, readAtMs: shift(section.readAtMs), error: shiftError(section.error, shift) },
   ]);
-  return Object.fromEntries(moved) as ClusterParts['sections'];
+  return Object.fromEntries(shifted) as ClusterParts['sections'];
 }
 
 /**
  * Shifts the start times in the records that the next round builds on. Otherwise they would be in the future, and a
  * node would have been offline for a negative duration.
  */
-export function moveRecords(records: FleetRecords, move: Move): FleetRecords {
+export function shiftRecords(records: FleetRecords, shift: TimeShift): FleetRecords {
   return {
     ...records,
     clusters: records.clusters.map(
       (cluster): Cluster => ({
         ...cluster,
-        sections: moveSections(cluster.sections, move),
+        sections: shiftSections(cluster.sections, shift),
         fencing: {
           ...cluster.fencing,
-          sinceMs: move(cluster.fencing.sinceMs),
-          lastArmedMs: move(cluster.fencing.lastArmedMs),
+          sinceMs: shift(cluster.fencing.sinceMs),
+          lastArmedMs: shift(cluster.fencing.lastArmedMs),
         },
       }),
     ),
     nodes: records.nodes.map((node) => ({
       ...node,
-      lostSinceMs: move(node.lostSinceMs),
-      lastOnlineMs: move(node.lastOnlineMs),
+      lostSinceMs: shift(node.lostSinceMs),
+      lastOnlineMs: shift(node.lastOnlineMs),
     })),
     resources: records.resources.map((resource) => ({
       ...resource,
-      stateSinceMs: move(resource.stateSinceMs),
+      stateSinceMs: shift(resource.stateSinceMs),
     })),
   };
 }

@@ -16,7 +16,7 @@ export function buildNodes(
   previous: FleetRecords,
 ): ClusterNode[] {
   const before = new Map(previous.nodes.map((node) => [node.name, node]));
-  const figures = new Map(parts.nodeRows?.map((row) => [row.node, row]));
+  const rowsByNode = new Map(parts.nodeRows?.map((row) => [row.node, row]));
   const storages = storagesByNode(parts.storages);
   const votes = new Map(
     (isConfigCurrent(parts) ? (parts.configNodes ?? []) : []).map((row) => [
@@ -34,7 +34,7 @@ export function buildNodes(
   const members = (parts.status ?? []).filter((row) => row.type === 'node' && row.name !== null);
   return members.map((member): ClusterNode => {
     const name = member.name ?? '';
-    const row = figures.get(name);
+    const row = rowsByNode.get(name);
     const known = before.get(name);
     return {
       id: `node:${context.key}/${name}`,
@@ -60,7 +60,7 @@ export function buildNodes(
       sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,
       lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
-      storages: storages === null ? null : seenStorages(storages.get(name) ?? [], row),
+      storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row),
     };
   });
 }
@@ -69,7 +69,7 @@ export function buildNodes(
  * The daemon that reports node metrics also checks storages. While it is not reporting, a hanging storage may be the
  * cause, so their availability is unknown.
  */
-function seenStorages(storages: NodeStorage[], row: PveNodeRow | undefined): NodeStorage[] {
+function withKnownAvailability(storages: NodeStorage[], row: PveNodeRow | undefined): NodeStorage[] {
   if (row?.status !== 'unknown') return storages;
   return storages.map((storage) => ({ ...storage, available: null }));
 }

@@ -5,12 +5,12 @@ import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
 /** Returns the settings that will change when a guest next starts. The values of secrets are hidden. */
 export function pendingSettings({ live, next }: Pick<PendingConfig, 'live' | 'next'>): PendingSetting[] {
-  const [now, then] = [readableConfig(live), readableConfig(next)];
+  const [now, afterRestart] = [readableConfig(live), readableConfig(next)];
   const reported = (value: string | undefined, shown: string | undefined): string | null =>
     value === undefined ? null : (shown ?? clusterRecordMessages.hiddenValue());
   return pendingKeys({ live, next }).map((key) => ({
     key,
     now: reported(live[key], now?.[key]),
-    next: reported(next[key], then?.[key]),
+    next: reported(next[key], afterRestart?.[key]),
   }));
 }

@@ -57,8 +57,8 @@ export function computeQuorum(input: QuorumInput): Quorum {
 function stateOf(input: QuorumInput): Quorum['state'] {
   if (input.mode === null) return 'unknown';
   if (input.mode === 'standalone') return 'standalone';
-  const answers = new Set(input.views.map((view) => view.quorate).filter((quorate) => quorate !== null));
-  if (answers.size > 1) return 'split';
+  const reportedFlags = new Set(input.views.map((view) => view.quorate).filter((quorate) => quorate !== null));
+  if (reportedFlags.size > 1) return 'split';
   const flags = [input.haQuorate, input.statusQuorate];
   if (flags.includes(false)) return 'notQuorate';
   return flags.includes(true) ? 'quorate' : 'unknown';
@@ -106,6 +106,6 @@ function countVotes(input: QuorumInput, device: Quorum['device']): Votes {
   if (counted.some((member) => member.online === null)) return { ...unreported, expectedVotes, neededVotes };
   const present = counted.flatMap(({ votes, online }) => (online === true ? [votes] : []));
   if (device.state === 'connected') present.push(device.votes);
-  const votes = present.reduce((sum, each) => sum + each, 0);
+  const votes = present.reduce((sum, count) => sum + count, 0);
   return { votes, expectedVotes, neededVotes, margin: quorumMargin(present, votes - neededVotes) };
 }

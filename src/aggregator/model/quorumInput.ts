@@ -12,7 +12,7 @@ export function quorumMode(parts: ClusterParts): QuorumInput['mode'] {
 }
 
 /** Whether one status list has failed while the other is current. */
-function isOutlived(parts: ClusterParts, part: 'status' | 'haStatus', other: 'status' | 'haStatus'): boolean {
+function isStale(parts: ClusterParts, part: 'status' | 'haStatus', other: 'status' | 'haStatus'): boolean {
   return parts.sections[part].state === 'failed' && parts.sections[other].state === 'read';
 }
 
@@ -22,8 +22,8 @@ export function quorumFlags(parts: ClusterParts): Pick<QuorumInput, 'statusQuora
   const row = haRow(parts, 'quorum');
   // Without a flag, the status text is trusted to report a loss of quorum, but not its presence.
   const haQuorate = row?.quorate ?? (/^no quorum/i.test(row?.status ?? '') ? false : null);
-  const isStatusOld = haQuorate !== null && isOutlived(parts, 'status', 'haStatus');
-  const isHaOld = statusQuorate !== null && isOutlived(parts, 'haStatus', 'status');
+  const isStatusOld = haQuorate !== null && isStale(parts, 'status', 'haStatus');
+  const isHaOld = statusQuorate !== null && isStale(parts, 'haStatus', 'status');
   return { statusQuorate: isStatusOld ? null : statusQuorate, haQuorate: isHaOld ? null : haQuorate };
 }
 
@@ -36,7 +36,7 @@ export function isConfigCurrent(parts: ClusterParts): boolean {
 export function quorumMembers(parts: ClusterParts): QuorumInput['members'] {
   if (parts.configNodes === null || parts.status === null) return null;
   // Only the HA status is current, so the membership is stale and the margin would be too.
-  if (isOutlived(parts, 'status', 'haStatus')) return null;
+  if (isStale(parts, 'status', 'haStatus')) return null;
   if (parts.sections.configNodes.droppedRows > 0 || !isConfigCurrent(parts)) return null;
   const online = new Map(
     parts.status.filter((row) => row.type === 'node').map((row) => [row.name, row.online]),

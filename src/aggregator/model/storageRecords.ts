@@ -2,20 +2,20 @@ import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 
-const madeOf = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
+const storagesCache = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
 
 /** Builds the storage records of a cluster. Returns the same array for the same rows. */
 export function buildStorages(rows: readonly PveStorageRow[] | null, cluster: string): ClusterStorage[] {
   if (rows === null) return [];
-  const known = madeOf.get(rows);
+  const known = storagesCache.get(rows);
   if (known !== undefined) return known;
   const byId = new Map<string, PveStorageRow[]>();
   for (const row of rows) {
     const id = `storage:${cluster}/${row.storage}${row.shared === true ? '' : `@${row.node}`}`;
     byId.set(id, [...(byId.get(id) ?? []), row]);
   }
-  const storages = [...byId].map(([id, own]) => toStorage(id, cluster, own));
-  madeOf.set(rows, storages);
+  const storages = [...byId].map(([id, storageRows]) => toStorage(id, cluster, storageRows));
+  storagesCache.set(rows, storages);
   return storages;
 }
 

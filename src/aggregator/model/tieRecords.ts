@@ -32,17 +32,17 @@ export function storagesByNode(
   if (rows === null || rows.length === 0) return null;
   const byNode = new Map<string, Map<string, NodeStorage>>();
   for (const { node, storage, shared, status, type } of rows) {
-    const own = byNode.get(node) ?? new Map<string, NodeStorage>();
-    byNode.set(node, own);
+    const nodeStorages = byNode.get(node) ?? new Map<string, NodeStorage>();
+    byNode.set(node, nodeStorages);
     // Only "available" is conclusive. Proxmox uses the other status for both an inactive storage and an unresponsive
     // node.
     const available = status === 'available' ? true : null;
-    own.set(storage, { name: storage, shared, available, type: shared === true ? null : type });
+    nodeStorages.set(storage, { name: storage, shared, available, type: shared === true ? null : type });
   }
   return new Map(
-    [...byNode].map(([node, own]) => [
+    [...byNode].map(([node, nodeStorages]) => [
       node,
-      [...own.values()].sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0)),
+      [...nodeStorages.values()].sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0)),
     ]),
   );
 }
@@ -94,8 +94,8 @@ export function guestLocalResources(
   const entry = known.entries.get(vmid);
   if (entry === undefined) return null;
   const { replicas } = known;
-  const made = recordCache.get(entry);
-  if (made?.shared === shared && made.replicas === replicas) return made.record;
+  const cached = recordCache.get(entry);
+  if (cached?.shared === shared && cached.replicas === replicas) return cached.record;
   const record = buildLocalResources(vmid, entry, known, shared);
   recordCache.set(entry, { shared, replicas, record });
   return record;
@@ -124,7 +124,7 @@ function buildLocalResources(
 }
 
 /** The inputs from which the local resources of a cluster's guests were built. */
-export interface TieSources {
+export interface LocalResourceSources {
   readonly shared: ReadonlyMap<string, boolean | null>;
   readonly replicas: KnownLocalResources['replicas'];
   /** The VMIDs that have been read, and their entries in the same order. */
@@ -133,18 +133,18 @@ export interface TieSources {
 }
 
 /** Copies the current inputs, because the cache's map is modified in place. */
-export function tieSources({ entries, replicas }: KnownLocalResources, shared: TieSources['shared']): TieSources {
+export function localResourceSources({ entries, replicas }: KnownLocalResources, shared: LocalResourceSources['shared']): LocalResourceSources {
   return { shared, replicas, vmids: [...entries.keys()], entries: [...entries.values()] };
 }
 
 /** Returns the guests whose local resources may have changed, or `null` if that applies to all. */
-export function changedLocalResources(before: TieSources, now: TieSources): ReadonlySet<number> | null {
+export function changedLocalResources(before: LocalResourceSources, current: LocalResourceSources): ReadonlySet<number> | null {
   const isSame =
-    before.replicas === now.replicas &&
-    (before.shared === now.shared || deepEqual([...before.shared], [...now.shared])) &&
-    before.vmids.every((vmid, index) => vmid === now.vmids[index]);
+    before.replicas === current.replicas &&
+    (before.shared === current.shared || deepEqual([...before.shared], [...current.shared])) &&
+    before.vmids.every((vmid, index) => vmid === current.vmids[index]);
   return isSame
-    ? new Set(now.vmids.filter((_, index) => now.entries[index] !== before.entries[index]))
+    ? new Set(current.vmids.filter((_, index) => current.entries[index] !== before.entries[index]))
     : null;
 }
 

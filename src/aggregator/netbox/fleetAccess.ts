@@ -1,4 +1,4 @@
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { RunFleet } from './netboxRun.ts';
@@ -7,7 +7,7 @@ import { readFleetSource } from './readFleetSource.ts';
 /** A cluster's key, and a way to read its API outside the regular polls. */
 interface OnDemandReader {
   readonly key: string;
-  readonly endpoints: { getAside(path: string): Promise<unknown> };
+  readonly endpoints: { getWithoutFailover(path: string): Promise<unknown> };
 }
 
 /** Returns cluster access that polls for each run. It polls a second time if a guest list missed the first poll. */
@@ -17,7 +17,7 @@ export function fleetAccess(
   onProgress: (progress: SyncProgress) => void,
 ): RunFleet {
   const paths = readers.map(
-    ({ key, endpoints }): ClusterPaths => ({ key, get: (path) => endpoints.getAside(path) }),
+    ({ key, endpoints }): ClusterApiClient => ({ key, get: (path) => endpoints.getWithoutFailover(path) }),
   );
   return {
     paths,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { OrphanedVm } from '../../netbox/plan.ts';
 import { isNumberFree } from '../changes/probe/guestNumber.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 
 /**
  * Returns the orphans whose VMID is free in their cluster. Proxmox's lists omit guests that the token cannot see, so
@@ -9,7 +9,7 @@ import type { ClusterPaths } from '../clusterPaths.ts';
  */
 export async function confirmOrphans(
   orphans: readonly OrphanedVm[],
-  clusters: readonly ClusterPaths[],
+  clusters: readonly ClusterApiClient[],
 ): Promise<OrphanedVm[]> {
   const confirmed: OrphanedVm[] = [];
   for (const guest of orphans) {

@@ -23,7 +23,7 @@ const maxNodes = 200;
 const listDelayMs = 10_000;
 
 export interface GuestPollerOptions {
-  readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'paths'>;
+  readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'apiClient'>;
   readonly clock: Clock;
   /** Receives a node's guests after each poll. */
   readonly onPoll: (guests: Guest[]) => void;
@@ -79,7 +79,7 @@ export class GuestPoller implements Disposable {
   async #poll(cluster: string, node: string): Promise<void> {
     const { collector, clock, onPoll } = this.#options;
     const nodeKey = `${cluster}/${node}`;
-    const paths = collector.paths(cluster);
+    const paths = collector.apiClient(cluster);
     if (paths === null) return;
     this.#inFlight.add(nodeKey);
     const atMs = clock.monotonicMs();

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
 import { isRow } from '../../pve/values.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 
 /** A node's own view of its guests, by VMID. */
 export type LiveGuests = ReadonlyMap<number, PveGuestRow>;
@@ -16,7 +16,7 @@ export type LiveGuests = ReadonlyMap<number, PveGuestRow>;
 export async function readLiveGuests(
   node: string,
   guests: readonly Guest[],
-  get: ClusterPaths['get'],
+  get: ClusterApiClient['get'],
 ): Promise<LiveGuests | null> {
   const kinds = (['qemu', 'lxc'] as const).filter((kind) =>
     guests.some((guest) => guest.node === node && guest.kind === kind),

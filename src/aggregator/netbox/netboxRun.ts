@@ -6,7 +6,7 @@ import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { sweepPlan } from '../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { parseAdoptions } from './adoptions.ts';
 import {
   type ComparisonOptions,
@@ -40,7 +40,7 @@ export interface RunRequest {
 
 /** A run's access to the Proxmox clusters. */
 export interface RunFleet extends FleetAccess {
-  readonly paths: readonly ClusterPaths[];
+  readonly paths: readonly ClusterApiClient[];
 }
 
 export interface RunOptions {

@@ -9,7 +9,7 @@ import {
   type StorageRecord,
 } from '../../pve/clusterRecords.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
 import { readBackupsOn } from '../details/backups.ts';
 
 /**
@@ -17,7 +17,7 @@ import { readBackupsOn } from '../details/backups.ts';
  * in NetBox.
  */
 export async function readExtras(
-  { key, get }: ClusterPaths,
+  { key, get }: ClusterApiClient,
   { nodes }: Pick<FleetRecords, 'nodes'>,
 ): Promise<ClusterExtras> {
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<T | null> =>
@@ -64,7 +64,7 @@ export async function readExtras(
 /** Reads a guest's snapshots. Returns `null` if they cannot be read. */
 export async function readGuestSnapshots(
   path: string,
-  get: ClusterPaths['get'],
+  get: ClusterApiClient['get'],
 ): Promise<readonly GuestSnapshot[] | null> {
   const snapshots = await get(`${path}/snapshot`).then(parseSnapshots, () => null);
   return (

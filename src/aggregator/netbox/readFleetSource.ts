@@ -7,8 +7,8 @@ import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, ReadFailure
 import { unreadReason } from '../../netbox/wantedObjects.ts';
 import { type ConfiguredParts, configuredParts, nodeInterfaces } from '../../pve/guestParts.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
-import { readGuestInside, readHostName } from '../details/guestInside.ts';
+import type { ClusterApiClient } from '../clusterPaths.ts';
+import { readGuestRuntimeInfo, readHostName } from '../details/guestInside.ts';
 import { withLiveValues, type LiveGuests, readLiveGuests } from './liveGuests.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
@@ -24,7 +24,7 @@ const inFlightLimit = 4;
  */
 export async function readFleetSource(
   records: FleetRecords,
-  clusters: readonly ClusterPaths[],
+  clusters: readonly ClusterApiClient[],
   onRead: () => void,
   withExtras = false,
 ): Promise<FleetSource> {
@@ -75,7 +75,7 @@ export async function readFleetSource(
   return { records: { ...records, guests: latest }, guests, nodes, extras, tagColors };
 }
 
-async function readNode(name: string, get: ClusterPaths['get']): Promise<readonly NodeInterface[] | ReadFailure> {
+async function readNode(name: string, get: ClusterApiClient['get']): Promise<readonly NodeInterface[] | ReadFailure> {
   try {
     const interfaces = nodeInterfaces(await get(`/nodes/${encodeURIComponent(name)}/network`));
     return interfaces ?? { readError: netboxSyncMessages.unexpectedResponse() };
@@ -86,7 +86,7 @@ async function readNode(name: string, get: ClusterPaths['get']): Promise<readonl
 
 async function readGuest(
   guest: Guest,
-  get: ClusterPaths['get'],
+  get: ClusterApiClient['get'],
   withSnapshots: boolean,
 ): Promise<GuestParts | ReadFailure> {
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
@@ -98,7 +98,7 @@ async function readGuest(
     return { readError: reasonOf(error) };
   }
   if (configured === null) return { readError: netboxSyncMessages.unexpectedConfig() };
-  const agentData = await readGuestInside(kind, path, configured, guest.status === 'running', get);
+  const agentData = await readGuestRuntimeInfo(kind, path, configured, guest.status === 'running', get);
   return {
     ...configured,
     hostName: await readHostName(path, configured, agentData, get),

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
-import { withLimit } from '../collect/withLimit.ts';
+import { waitWithTimeout } from '../collect/withLimit.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';
@@ -202,7 +202,7 @@ export class PluginEndpoints {
       for (let round = 0; round < identificationPolls && this.#originalOf(key) === null; round += 1)
         await collector.refresh();
     };
-    await withLimit(compare(), clock, waitMs);
+    await waitWithTimeout(compare(), clock, waitMs);
     const original = this.#originalOf(key);
     return original === null ? record : { ...record, cluster: original, isAdded: false, sealed: null };
   }
@@ -242,7 +242,7 @@ export class PluginEndpoints {
     const lookUp = async (): Promise<void> => {
       if (reader !== undefined) previous = await previousId(await reader.name());
     };
-    await withLimit(lookUp(), clock, waitMs);
+    await waitWithTimeout(lookUp(), clock, waitMs);
     const free = [previous, netboxIdOf(String(fields.name))].find((id) => id !== null && !taken.has(id));
     return free ?? Math.max(0, ...taken) + 1;
   }

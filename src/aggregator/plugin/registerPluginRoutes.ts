@@ -11,7 +11,7 @@ import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { SelectorQuery } from '../../contract/routes.ts';
 import { clusterBadge } from '../../pve/clusterStatus.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
-import { changerOf } from '../serve/identityRoutes.ts';
+import { auditActorOf } from '../serve/identityRoutes.ts';
 import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
@@ -55,10 +55,10 @@ export function registerPluginRoutes(
     return toRow(record);
   });
   registrar.route(pluginRoutes.registerEndpoint, ({ body }, request) =>
-    mapRegistrationErrors(async () => toRow(await endpoints.create(body, changerOf(request)))),
+    mapRegistrationErrors(async () => toRow(await endpoints.create(body, auditActorOf(request)))),
   );
   registrar.route(pluginRoutes.changeEndpoint, ({ params, body }, request) =>
-    mapRegistrationErrors(async () => toRow(await endpoints.change(params.id, body, changerOf(request)))),
+    mapRegistrationErrors(async () => toRow(await endpoints.change(params.id, body, auditActorOf(request)))),
   );
 
   registrar.route(pluginRoutes.pluginNetBox, async () => {
@@ -68,7 +68,7 @@ export function registerPluginRoutes(
   // Every job starts with this request, and the plugin writes its own records before the first stage.
   const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
     plugin.stages.startNewJob();
-    return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
+    return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, auditActorOf(request))));
   };
   registrar.route(pluginRoutes.registerNetBox, saveNetBox);
   registrar.route(pluginRoutes.changeNetBox, saveNetBox);
@@ -109,15 +109,15 @@ export function registerPluginRoutes(
   };
   registrar.route(pluginRoutes.proxmoxVersion, ({ query }, request) =>
     queryEach(request, query, async (reader) => ({
-      [await reader.name()]: await reader.endpoints.getAside('/version'),
+      [await reader.name()]: await reader.endpoints.getWithoutFailover('/version'),
     })),
   );
   registrar.route(pluginRoutes.proxmoxStorage, ({ query }, request) =>
     queryEach(request, query, async (reader) => {
       const [name, configured, resources] = await Promise.all([
         reader.name(),
-        reader.endpoints.getAside('/storage'),
-        reader.endpoints.getAside('/cluster/resources'),
+        reader.endpoints.getWithoutFailover('/storage'),
+        reader.endpoints.getWithoutFailover('/cluster/resources'),
       ]);
       return { [name]: storageRows(name, configured, resources) };
     }),
@@ -125,7 +125,7 @@ export function registerPluginRoutes(
   registrar.route(pluginRoutes.proxmoxSessions, ({ query }, request) =>
     queryEach(request, query, async (reader) => {
       const [version, status] = await Promise.all([
-        reader.endpoints.getAside('/version'),
+        reader.endpoints.getWithoutFailover('/version'),
         reader.read('status'),
       ]);
       const [address] = reader.addresses;

@@ -41,7 +41,7 @@ export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin):
     const path = ['nodes', node, ...parts].map((part) => `/${encodeURIComponent(part)}`).join('');
     try {
       // Cloud-init settings may contain secrets.
-      return scrub(await reader.endpoints.getAside(path));
+      return scrub(await reader.endpoints.getWithoutFailover(path));
     } catch (error) {
       throw ReplyError.application(
         502,

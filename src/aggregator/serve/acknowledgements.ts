@@ -7,7 +7,7 @@ import type { FleetCollector } from '../collector.ts';
 import type { AcknowledgementRepository } from '../store/acknowledgementRepository.ts';
 import { acknowledgementLimits, withinLimits } from './acknowledgementLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { changerOf } from './identityRoutes.ts';
+import { auditActorOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -20,14 +20,14 @@ export interface AcknowledgementsOptions {
 }
 
 /** How soon clients see acknowledgements made on another aggregator with the same store. */
-const renewEveryMs = 5_000;
+const reloadIntervalMs = 5_000;
 
 /** Acknowledgements expire after a month, when their reason is likely to be forgotten. */
 const retentionMs = 30 * 24 * 3_600_000;
 
 /** The maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it. */
 const guestsMaxAgeMs = 60_000;
-const guestsWaitMs = 2_000;
+const guestsTimeoutMs = 2_000;
 
 /**
  * Registers the routes for acknowledging alarms, and publishes the acknowledgements in the cluster records. Dispose
@@ -37,29 +37,29 @@ export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
   { repository, journal, collector, clock, logger }: AcknowledgementsOptions,
 ): Disposable {
-  let renewedMs = Number.NEGATIVE_INFINITY;
+  let reloadedMs = Number.NEGATIVE_INFINITY;
   let last: Promise<void> = Promise.resolve();
-  const show = async (): Promise<void> => {
+  const publish = async (): Promise<void> => {
     const byCluster = await repository.list(clock.now() - retentionMs);
     for (const { key } of collector.readers)
       collector.setAcknowledgements(key, withinLimits(byCluster.get(key) ?? []));
   };
   /** Reloads sequentially, so that an older list never replaces a newer one. */
-  const renew = (): Promise<void> => {
-    renewedMs = clock.monotonicMs();
-    last = last.catch(() => undefined).then(show);
+  const reload = (): Promise<void> => {
+    reloadedMs = clock.monotonicMs();
+    last = last.catch(() => undefined).then(publish);
     return last;
   };
-  const renewIfDue = (): void => {
-    if (clock.monotonicMs() - renewedMs < renewEveryMs) return;
-    renew().catch((error: unknown) => logger.warn('could not read the acknowledgements', { error }));
+  const reloadIfDue = (): void => {
+    if (clock.monotonicMs() - reloadedMs < reloadIntervalMs) return;
+    reload().catch((error: unknown) => logger.warn('could not read the acknowledgements', { error }));
   };
   const requireCluster = (key: string): void => {
     if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();
   };
   /** Drops unknown guests instead of rejecting them, because a guest may have been removed since the alarm was shown. */
   const existingGuests = async (cluster: string, vmids: readonly number[]): Promise<number[]> => {
-    if (vmids.length > 0) await collector.ensureFresh(guestsMaxAgeMs, guestsWaitMs, cluster);
+    if (vmids.length > 0) await collector.ensureFresh(guestsMaxAgeMs, guestsTimeoutMs, cluster);
     const records = collector.records(cluster);
     const known = new Set(records?.guests.map(({ vmid }) => vmid));
     // A cluster that was never read has no lists to check against.
@@ -69,13 +69,13 @@ export function registerAcknowledgementRoutes(
 
   registrar.route(acknowledgementRoutes.acknowledge, async ({ params: { cluster }, body }, request) => {
     requireCluster(cluster);
-    const by = changerOf(request);
+    const by = auditActorOf(request);
     const { alarm } = body;
     const guests = await existingGuests(cluster, body.guests);
     const acknowledgement = { alarm, guests, by: by.actor, atMs: clock.now() };
     const current = (await repository.list(clock.now() - retentionMs)).get(cluster) ?? [];
-    const all = [...current.filter((one) => one.alarm !== alarm), acknowledgement];
-    if (withinLimits(all).length < all.length) throw tooMany(cluster);
+    const all = [...current.filter((existing) => existing.alarm !== alarm), acknowledgement];
+    if (withinLimits(all).length < all.length) throw limitReached(cluster);
     const details = { guests: guests.length };
     const entry = await journal.begin({
       ...by,
@@ -84,10 +84,10 @@ export function registerAcknowledgementRoutes(
       target: alarm,
       details,
     });
-    await repository.forgetBefore(clock.now() - retentionMs);
+    await repository.deleteBefore(clock.now() - retentionMs);
     await repository.save(cluster, acknowledgement);
     await journal.complete(entry, { result: 'succeeded' });
-    await renew();
+    await reload();
     return acknowledgement;
   });
 
@@ -99,10 +99,10 @@ export function registerAcknowledgementRoutes(
       // Every client reports the end of an alarm, but only the first report is journaled.
       const found = (await repository.list(atMs))
         .get(cluster)
-        ?.find((one) => one.alarm === alarm && one.atMs === atMs);
+        ?.find((existing) => existing.alarm === alarm && existing.atMs === atMs);
       if (found === undefined) return { ended: false };
       const entry = await journal.begin({
-        ...changerOf(request),
+        ...auditActorOf(request),
         action: 'alarm_acknowledgement_end',
         cluster,
         target: alarm,
@@ -110,17 +110,17 @@ export function registerAcknowledgementRoutes(
       });
       const ended = await repository.end(cluster, alarm, atMs);
       await journal.complete(entry, { result: ended ? 'succeeded' : 'skipped' });
-      if (ended) await renew();
+      if (ended) await reload();
       return { ended };
     },
   );
 
-  renewIfDue();
+  reloadIfDue();
   // Records change constantly while clusters are polled, so this reloads regularly then, and never while idle.
-  return collector.onDidChange(renewIfDue);
+  return collector.onDidChange(reloadIfDue);
 }
 
-function tooMany(cluster: string): ReplyError {
+function limitReached(cluster: string): ReplyError {
   const { alarms, guests } = acknowledgementLimits;
   return ReplyError.rejection(
     409,

@@ -9,7 +9,7 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 /** Reads lists from several clusters in parallel, without letting a slow cluster delay the others. */
 
 /** The results of one cluster, with one per requested list. */
-export interface ClusterAnswer<List extends ClusterList> {
+export interface ClusterResponse<List extends ClusterList> {
   readonly reader: ClusterReader;
   /** The value for `cluster_name`. It is the configured key until Proxmox has reported a name. */
   readonly clusterName: string;
@@ -23,16 +23,16 @@ export interface QueryOptions<List extends ClusterList> {
   /** The maximum wait for any cluster. It must be below the NetBox plugin's timeout of 10s. */
   readonly maxWaitMs: number;
   /** Always send requests to Proxmox, even if a recent response is cached. */
-  readonly isAnew?: boolean;
+  readonly bypassCache?: boolean;
   /** Ends the wait early. Receives the responses in reader order, with `undefined` for pending ones. */
-  readonly isEnough?: (answers: readonly (ClusterAnswer<List> | undefined)[]) => boolean;
+  readonly isEnough?: (responses: readonly (ClusterResponse<List> | undefined)[]) => boolean;
 }
 
 /** The grace period for a cluster that is known to be fast. */
 const quickGraceMs = 400;
 
 /** A cluster is late after this multiple of its typical response time. */
-const usualTimes = 4;
+const graceFactor = 4;
 
 /**
  * Reads lists from several clusters and returns the responses in reader order. A failing cluster is retried, because
@@ -44,44 +44,44 @@ export async function queryClusters<List extends ClusterList>(
   readers: readonly ClusterReader[],
   lists: readonly List[],
   options: QueryOptions<List>,
-): Promise<ClusterAnswer<List>[]> {
-  const questions = readers.map((reader) => new Question(reader, lists, options));
+): Promise<ClusterResponse<List>[]> {
+  const queries = readers.map((reader) => new ClusterQuery(reader, lists, options));
   const timers: { grace: Disposable | null; limit: Disposable | null } = { grace: null, limit: null };
   await new Promise<void>((resolve) => {
-    const giveGrace = (): void => {
+    const startGraceTimer = (): void => {
       timers.grace?.dispose();
-      const late = questions.filter((question) => !question.isSettled);
-      const graceMs = Math.max(...late.map((question) => question.graceMs(options.stragglerGraceMs)));
+      const late = queries.filter((query) => !query.isSettled);
+      const graceMs = Math.max(...late.map((query) => query.graceMs(options.stragglerGraceMs)));
       timers.grace = options.clock.setTimeout(resolve, graceMs);
     };
-    const consider = (settled?: Question<List>): void => {
-      const isOver =
-        questions.every((question) => question.isSettled) ||
+    const checkDone = (settled?: ClusterQuery<List>): void => {
+      const isDone =
+        queries.every((query) => query.isSettled) ||
         (settled?.isSettled === true &&
           options.isEnough?.(
-            questions.map((question) => (question.isSettled ? question.answer() : undefined)),
+            queries.map((query) => (query.isSettled ? query.toResponse() : undefined)),
           ));
       // A failure does not indicate that the others are late, so it does not start the grace period.
-      if (isOver === true) resolve();
-      else if (settled?.hasRead === true) giveGrace();
+      if (isDone === true) resolve();
+      else if (settled?.hasRead === true) startGraceTimer();
     };
     timers.limit = options.clock.setTimeout(resolve, options.maxWaitMs);
-    for (const question of questions) question.onSettled = () => consider(question);
+    for (const query of queries) query.onSettled = () => checkDone(query);
     // If all clusters are known to be failing, waiting delays no healthy one, so give them a chance to recover.
-    if (questions.length > 0 && questions.every((question) => question.isSettled)) {
-      for (const question of questions) question.waitForRetries();
-      giveGrace();
+    if (queries.length > 0 && queries.every((query) => query.isSettled)) {
+      for (const query of queries) query.waitForRetries();
+      startGraceTimer();
     }
-    consider();
+    checkDone();
   });
-  for (const question of questions) question.onSettled = () => undefined;
+  for (const query of queries) query.onSettled = () => undefined;
   timers.grace?.dispose();
   timers.limit?.dispose();
-  return questions.map((question) => question.answer());
+  return queries.map((query) => query.toResponse());
 }
 
 /** The lists requested from one cluster, and the results so far. */
-class Question<List extends ClusterList> {
+class ClusterQuery<List extends ClusterList> {
   onSettled: () => void = () => undefined;
   readonly #reader: ClusterReader;
   readonly #lists: readonly List[];
@@ -100,14 +100,14 @@ class Question<List extends ClusterList> {
   constructor(
     reader: ClusterReader,
     lists: readonly List[],
-    { clock, isAnew }: Pick<QueryOptions<List>, 'clock' | 'isAnew'>,
+    { clock, bypassCache }: Pick<QueryOptions<List>, 'clock' | 'bypassCache'>,
   ) {
     this.#reader = reader;
     this.#lists = lists;
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
     for (const list of lists) {
-      const { slowFailure: slow, underWayMs } = reader.timing(list);
+      const { slowFailure: slow, inFlightMs: underWayMs } = reader.timing(list);
       this.#waitedMs.set(list, underWayMs ?? 0);
       if (slow !== null) this.#slowFailures.set(list, slow);
     }
@@ -118,7 +118,7 @@ class Question<List extends ClusterList> {
       this.onSettled();
     });
     for (const list of lists)
-      void reader.read(list, isAnew).then((result) => {
+      void reader.read(list, bypassCache).then((result) => {
         this.#results.set(list, result);
         this.onSettled();
       });
@@ -148,19 +148,19 @@ class Question<List extends ClusterList> {
    * responded.
    */
   graceMs(unknownMs: number): number {
-    const open = this.#lists.filter((list) => this.#isAwaited(list));
-    const graces = open.map((list) => {
-      const { usualMs } = this.#reader.timing(list);
-      const graceMs = usualMs === null ? unknownMs : Math.max(quickGraceMs, usualTimes * usualMs);
+    const pending = this.#lists.filter((list) => this.#isAwaited(list));
+    const graces = pending.map((list) => {
+      const { typicalMs: usualMs } = this.#reader.timing(list);
+      const graceMs = usualMs === null ? unknownMs : Math.max(quickGraceMs, graceFactor * usualMs);
       return graceMs - (this.#waitedMs.get(list) ?? 0);
     });
     return graces.length === 0 ? unknownMs : Math.max(0, ...graces);
   }
 
-  answer(): ClusterAnswer<List> {
+  toResponse(): ClusterResponse<List> {
     const results = Object.fromEntries(
       this.#lists.map((list) => [list, this.#results.get(list) ?? this.#missing(list)]),
-    ) as ClusterAnswer<List>['results'];
+    ) as ClusterResponse<List>['results'];
     return { reader: this.#reader, clusterName: this.#name ?? this.#reader.key, results };
   }
 
@@ -168,9 +168,9 @@ class Question<List extends ClusterList> {
     const slow = this.#slowFailures.get(list);
     if (slow !== undefined) return { state: 'failed', error: slow };
     const waitedMs = this.#waitedMs.get(list) ?? 0;
-    const openMs = Math.round(this.#clock.monotonicMs() - this.#startedMs + waitedMs);
-    const sinceMs = this.#clock.now() - openMs;
-    const error = fleetError('timeout', apiErrorMessages.noResponseYet({ milliseconds: openMs }), {
+    const elapsedMs = Math.round(this.#clock.monotonicMs() - this.#startedMs + waitedMs);
+    const sinceMs = this.#clock.now() - elapsedMs;
+    const error = fleetError('timeout', apiErrorMessages.noResponseYet({ milliseconds: elapsedMs }), {
       sinceMs,
     });
     return { state: 'failed', error };
@@ -188,7 +188,7 @@ export function malformedOf(result: ListResult): number {
 }
 
 /** Returns the error text for a result with dropped entries. */
-export function notUnderstood(malformed: number): string {
+export function malformedEntriesText(malformed: number): string {
   return apiErrorMessages.malformedEntries({ count: malformed });
 }
 

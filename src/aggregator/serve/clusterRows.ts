@@ -6,7 +6,7 @@ import type { PveList } from '../../pve/clusterLists.ts';
 import { isStandalone } from '../../pve/clusterStatus.ts';
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterReader } from '../collector.ts';
-import { notUnderstood } from './askClusters.ts';
+import { malformedEntriesText } from './askClusters.ts';
 import { coerceBool, coerceInt, coerceNumber, coerceText, eitherCase } from './coercion.ts';
 
 /** Maps Proxmox cluster, resource and node rows to the response format of proxbox-api. */
@@ -14,7 +14,7 @@ import { coerceBool, coerceInt, coerceNumber, coerceText, eitherCase } from './c
 type ConfiguredCluster = Pick<ClusterReader, 'key' | 'addresses'>;
 
 /** Sites and tenants belong to NetBox, so configured endpoints have none. */
-const noPlace = {
+const noSiteOrTenant = {
   site_id: null,
   site_slug: null,
   site_name: null,
@@ -35,17 +35,17 @@ export function toClusterStatus(
 ): ClusterStatus {
   const clusterRow = rows.find((row) => row.type === 'cluster');
   const nodeRows = rows.filter((row) => row.type === 'node');
-  const unclear = parsed.dropped;
-  const alone = isStandalone(parsed.rows, unclear);
+  const malformed = parsed.dropped;
+  const isSingleNode = isStandalone(parsed.rows, malformed);
   return {
     id: coerceText(clusterRow?.id) ?? `cluster/${name}`,
     name: coerceText(clusterRow?.name) ?? name,
     type: coerceText(clusterRow?.type) ?? 'cluster',
-    mode: alone ? 'standalone' : 'cluster',
+    mode: isSingleNode ? 'standalone' : 'cluster',
     nodes: coerceInt(clusterRow?.nodes) ?? nodeRows.length,
-    quorate: alone ? true : coerceBool(clusterRow?.quorate),
+    quorate: isSingleNode ? true : coerceBool(clusterRow?.quorate),
     version: coerceInt(clusterRow?.version) ?? 0,
-    ...noPlace,
+    ...noSiteOrTenant,
     node_list: nodeRows
       .map((row) => ({
         id: coerceText(row.id),
@@ -58,7 +58,7 @@ export function toClusterStatus(
         online: coerceBool(row.online) ?? false,
       }))
       .sort((a, b) => compareNatural(a.name ?? '', b.name ?? '')),
-    error: unclear === 0 ? null : notUnderstood(unclear),
+    error: malformed === 0 ? null : malformedEntriesText(malformed),
     ...endpointOf(reader),
   };
 }
@@ -78,7 +78,7 @@ export function toClusterStatusError(
     nodes: null,
     quorate: null,
     version: null,
-    ...noPlace,
+    ...noSiteOrTenant,
     node_list: [],
     error: error.message,
     ...endpointOf(reader),

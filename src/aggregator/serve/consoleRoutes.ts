@@ -24,7 +24,7 @@ export function registerConsoleRoutes(
   });
 
   registrar.route(consoleRoutes.console, ({ params }, request, reply) => {
-    if (!consoles.awaits(params.console_id, identityOf(request).id))
+    if (!consoles.isJoinableBy(params.console_id, identityOf(request).id))
       throw ReplyError.rejection(404, 'console_unknown', apiErrorMessages.consoleUnknown());
     const isOpened = sockets.accept(request.raw, (socket) => consoles.join(params.console_id, socket));
     if (!isOpened)

@@ -31,7 +31,7 @@ export class ConsoleSockets {
     app.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       if (request.headers.upgrade?.toLowerCase() === 'websocket' && consolePath.test(request.url ?? ''))
         this.#route(request, socket, head);
-      else answerPlainly(app.server, request, socket, head);
+      else serveWithoutUpgrade(app.server, request, socket, head);
     });
   }
 
@@ -47,7 +47,7 @@ export class ConsoleSockets {
 
   #route(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
-    request.headers[apiKeyHeader] ??= keyAmong(request.headers['sec-websocket-protocol']);
+    request.headers[apiKeyHeader] ??= keyFromProtocols(request.headers['sec-websocket-protocol']);
     const response = new ServerResponse(request);
     response.shouldKeepAlive = false;
     response.assignSocket(socket as Parameters<ServerResponse['assignSocket']>[0]);
@@ -59,21 +59,21 @@ export class ConsoleSockets {
 }
 
 /** Returns the API key that a browser sends as a subprotocol. */
-function keyAmong(protocols: string | undefined): string | undefined {
-  const shown = protocols
+function keyFromProtocols(protocols: string | undefined): string | undefined {
+  const found = protocols
     ?.split(',')
     .map((protocol) => protocol.trim())
     .find((protocol) => protocol.startsWith(keyProtocolPrefix));
-  return shown === undefined
+  return found === undefined
     ? undefined
-    : Buffer.from(shown.slice(keyProtocolPrefix.length), 'base64url').toString('utf8');
+    : Buffer.from(found.slice(keyProtocolPrefix.length), 'base64url').toString('utf8');
 }
 
 /**
  * Serves a request as if it had no Upgrade header, because some clients offer HTTP/2 on their first request. Node has
  * already detached the connection from its parser, so the request is replayed without the offer.
  */
-function answerPlainly(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+function serveWithoutUpgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request;
   const lines = [`${method} ${url} HTTP/${httpVersion}`];
   for (let index = 0; index < rawHeaders.length; index += 2) {

@@ -11,8 +11,8 @@ import { identityOf } from './identityRoutes.ts';
 import { toClusterSnapshot } from './pictureOfCluster.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { sendJsonPieces } from './sendJson.ts';
-import { snapshotText } from './snapshotText.ts';
+import { sendJsonChunks } from './sendJson.ts';
+import { serializeSnapshot } from './snapshotText.ts';
 import type { StreamHub } from './stream/streamHub.ts';
 
 export interface FleetRoutesOptions {
@@ -32,14 +32,14 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   const { collector, hub, maxAgeMs, waitMs } = options;
 
   /** @param isAffected selects the guests whose local resources the prediction needs. */
-  const snapshotOf = async (key: string, concerns: (guest: Guest) => boolean): Promise<ClusterSnapshot> => {
+  const snapshotOf = async (key: string, isAffected: (guest: Guest) => boolean): Promise<ClusterSnapshot> => {
     requireCluster(collector, key);
     await collector.ensureFresh(maxAgeMs, waitMs, key);
-    const concerned = collector.records(key)?.guests.filter(concerns) ?? [];
-    if (concerned.length > 0)
+    const affected = collector.records(key)?.guests.filter(isAffected) ?? [];
+    if (affected.length > 0)
       await collector.ensureLocalResources(
         key,
-        concerned.map(({ vmid }) => vmid),
+        affected.map(({ vmid }) => vmid),
         localResourcesTimeoutMs,
       );
     const snapshot = toClusterSnapshot(collector.records(key));
@@ -54,7 +54,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
 
   registrar.route(routes.fleet, async (_input, request, reply) => {
     await collector.ensureFresh(maxAgeMs, waitMs);
-    return sendJsonPieces(request, reply, snapshotText(collector.snapshot()));
+    return sendJsonChunks(request, reply, serializeSnapshot(collector.snapshot()));
   });
 
   registrar.route(routes.fleetStream, (_input, request, reply) => {
@@ -70,7 +70,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     hub.open(reply.raw, {
       keyId: identityOf(request).id,
       lastEventId: typeof lastEventId === 'string' ? lastEventId : undefined,
-      takesParts: request.headers[snapshotHeader] === snapshotInParts,
+      acceptsParts: request.headers[snapshotHeader] === snapshotInParts,
     });
   });
 

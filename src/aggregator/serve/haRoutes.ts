@@ -10,7 +10,7 @@ import type {
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterList, ListResult } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { type ClusterAnswer, failureOf, malformedOf, notUnderstood, rowsOf } from './askClusters.ts';
+import { type ClusterResponse, failureOf, malformedOf, malformedEntriesText, rowsOf } from './askClusters.ts';
 import {
   runtimeBySid,
   toHaStatusErrorItem,
@@ -19,54 +19,54 @@ import {
   toHaWireResource,
   toHaWireRule,
 } from './haRows.ts';
-import { outage } from './outage.ts';
+import { unreachableError } from './outage.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { rowsOfEach } from './rowsOfEach.ts';
+import { flatMapYielding } from './rowsOfEach.ts';
 
-type Answer<List extends ClusterList> = Pick<ClusterAnswer<List>, 'clusterName' | 'results'>;
+type HaResponse<List extends ClusterList> = Pick<ClusterResponse<List>, 'clusterName' | 'results'>;
 
 /** Registers the proxbox-api-compatible HA routes. Each request reads each list of a cluster once. */
 export function registerHaRoutes(registrar: RouteRegistrar): void {
-  registrar.reference(routes.haStatus, ['haStatus'], (answers) => rowsOfEach(answers, statusItems));
-  registrar.reference(routes.haResources, ['haStatus', 'haResources'], (answers) =>
-    rowsOfEach(answers, resources),
+  registrar.reference(routes.haStatus, ['haStatus'], (responses) => flatMapYielding(responses, statusItems));
+  registrar.reference(routes.haResources, ['haStatus', 'haResources'], (responses) =>
+    flatMapYielding(responses, resources),
   );
-  registrar.reference(routes.haGroups, ['haGroups'], (answers) => rowsOfEach(answers, groups));
-  registrar.reference(routes.haRules, ['haRules'], (answers) => rowsOfEach(answers, rules));
+  registrar.reference(routes.haGroups, ['haGroups'], (responses) => flatMapYielding(responses, groups));
+  registrar.reference(routes.haRules, ['haRules'], (responses) => flatMapYielding(responses, rules));
   registrar.reference(
     routes.haSummary,
     ['haStatus', 'haResources', 'haGroups', 'haRules'],
-    async (answers): Promise<HaSummary> => ({
-      status: await rowsOfEach(answers, statusItems),
-      groups: await rowsOfEach(answers, groups),
-      resources: await rowsOfEach(answers, resources),
-      rules: await rowsOfEach(answers, rules),
-      errors: await rowsOfEach(answers, sectionErrors),
+    async (responses): Promise<HaSummary> => ({
+      status: await flatMapYielding(responses, statusItems),
+      groups: await flatMapYielding(responses, groups),
+      resources: await flatMapYielding(responses, resources),
+      rules: await flatMapYielding(responses, rules),
+      errors: await flatMapYielding(responses, sectionErrors),
     }),
   );
   registrar.reference(
     routes.haResourceByVm,
     ['haStatus', 'haResources'],
-    (answers, { vmid }) => findOrNull(answers, 'haResources', (answer) => resourceOf(answer, vmid)),
-    (answers, { vmid }) => isDecided(answers, (answer) => resourceOf(answer, vmid)),
+    (responses, { vmid }) => findOrNull(responses, 'haResources', (response) => resourceOf(response, vmid)),
+    (responses, { vmid }) => isDecided(responses, (response) => resourceOf(response, vmid)),
   );
   registrar.reference(
     routes.haGroup,
     ['haGroups'],
-    (answers, { group }) => findOrNull(answers, 'haGroups', (answer) => groupOf(answer, group)),
-    (answers, { group }) => isDecided(answers, (answer) => groupOf(answer, group)),
+    (responses, { group }) => findOrNull(responses, 'haGroups', (response) => groupOf(response, group)),
+    (responses, { group }) => isDecided(responses, (response) => groupOf(response, group)),
   );
 }
 
 /** Returns the status rows, followed by an error row if the status failed or is incomplete. */
-function statusItems({ clusterName, results: readings }: Answer<'haStatus'>): HaStatusItem[] {
+function statusItems({ clusterName, results: readings }: HaResponse<'haStatus'>): HaStatusItem[] {
   const rows = rowsOf(readings.haStatus).map((row) => toHaStatusItem(clusterName, row));
-  const why = whySilent(readings.haStatus, sections.haStatus.idKey);
-  return why === null ? rows : [...rows, toHaStatusErrorItem(clusterName, why)];
+  const reason = incompleteReason(readings.haStatus, sections.haStatus.idKey);
+  return reason === null ? rows : [...rows, toHaStatusErrorItem(clusterName, reason)];
 }
 
 /** If only the status failed, the rows are returned with `null` in their runtime fields. */
-function resources({ clusterName, results: readings }: Answer<'haStatus' | 'haResources'>): HaWireResource[] {
+function resources({ clusterName, results: readings }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(readings.haStatus));
   return rowsOf(readings.haResources).map((row) =>
     toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
@@ -77,11 +77,11 @@ function runtimeOf(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | 
   return typeof row.sid === 'string' ? runtime.get(row.sid) : undefined;
 }
 
-function groups({ clusterName, results: readings }: Answer<'haGroups'>): HaWireGroup[] {
+function groups({ clusterName, results: readings }: HaResponse<'haGroups'>): HaWireGroup[] {
   return rowsOf(readings.haGroups).map((row) => toHaWireGroup(clusterName, row));
 }
 
-function rules({ clusterName, results: readings }: Answer<'haRules'>): HaWireRule[] {
+function rules({ clusterName, results: readings }: HaResponse<'haRules'>): HaWireRule[] {
   return rowsOf(readings.haRules).map((row) => toHaWireRule(clusterName, row));
 }
 
@@ -93,27 +93,27 @@ const sections = {
   haRules: { section: 'rules', idKey: 'rule' },
 } as const;
 
-function sectionErrors({ clusterName, results: readings }: Answer<keyof typeof sections>): HaSectionError[] {
+function sectionErrors({ clusterName, results: readings }: HaResponse<keyof typeof sections>): HaSectionError[] {
   return Object.entries(sections).flatMap(([list, { section, idKey }]) => {
-    const message = whySilent(readings[list as keyof typeof sections], idKey);
+    const message = incompleteReason(readings[list as keyof typeof sections], idKey);
     return message === null ? [] : [{ cluster_name: clusterName, section, message }];
   });
 }
 
 /** A VM takes precedence over a container with the same ID, as in proxbox-api. */
-function resourceOf(answer: Answer<'haStatus' | 'haResources'>, vmid: number): HaWireResource | undefined {
-  const rows = rowsOf(answer.results.haResources);
+function resourceOf(response: HaResponse<'haStatus' | 'haResources'>, vmid: number): HaWireResource | undefined {
+  const rows = rowsOf(response.results.haResources);
   const row =
     rows.find((candidate) => candidate.sid === `vm:${vmid}`) ??
     rows.find((candidate) => candidate.sid === `ct:${vmid}`);
   if (row === undefined) return undefined;
-  const runtime = runtimeBySid(rowsOf(answer.results.haStatus));
-  return toHaWireResource(answer.clusterName, row, runtimeOf(runtime, row));
+  const runtime = runtimeBySid(rowsOf(response.results.haStatus));
+  return toHaWireResource(response.clusterName, row, runtimeOf(runtime, row));
 }
 
-function groupOf(answer: Answer<'haGroups'>, group: string): HaWireGroup | undefined {
-  const row = rowsOf(answer.results.haGroups).find((candidate) => candidate.group === group);
-  return row === undefined ? undefined : toHaWireGroup(answer.clusterName, row);
+function groupOf(response: HaResponse<'haGroups'>, group: string): HaWireGroup | undefined {
+  const row = rowsOf(response.results.haGroups).find((candidate) => candidate.group === group);
+  return row === undefined ? undefined : toHaWireGroup(response.clusterName, row);
 }
 
 /**
@@ -121,40 +121,40 @@ function groupOf(answer: Answer<'haGroups'>, group: string): HaWireGroup | undef
  * cluster could not be read, because an outage must not look like "not managed".
  */
 function findOrNull<List extends ClusterList, Row>(
-  answers: readonly ClusterAnswer<List>[],
+  responses: readonly ClusterResponse<List>[],
   list: NoInfer<List> & keyof typeof sections,
-  find: (answer: ClusterAnswer<List>) => Row | undefined,
+  find: (response: ClusterResponse<List>) => Row | undefined,
 ): Row | null {
-  for (const answer of answers) {
-    const found = find(answer);
+  for (const response of responses) {
+    const found = find(response);
     if (found !== undefined) return found;
   }
-  const silent = answers.flatMap((answer) => {
-    const why = whySilent(answer.results[list], sections[list].idKey);
-    return why === null ? [] : [{ from: answer, why }];
+  const failures = responses.flatMap((response) => {
+    const reason = incompleteReason(response.results[list], sections[list].idKey);
+    return reason === null ? [] : [{ from: response, why: reason }];
   });
-  if (silent.length === 0) return null;
-  throw outage(silent);
+  if (failures.length === 0) return null;
+  throw unreachableError(failures);
 }
 
 /** Returns why a list cannot prove that an item is absent: it failed, it has malformed entries, or a row has no ID. */
-function whySilent(result: ListResult, idKey: string): string | null {
+function incompleteReason(result: ListResult, idKey: string): string | null {
   const failure = failureOf(result);
   if (failure !== null) return failure.message;
   const malformed = malformedOf(result);
-  if (malformed > 0) return notUnderstood(malformed);
+  if (malformed > 0) return malformedEntriesText(malformed);
   const isReadable = rowsOf(result).every((row) => typeof row[idKey] === 'string');
   return isReadable ? null : apiErrorMessages.rowsWithoutId({ field: idKey });
 }
 
 /** Whether a match is final, because all earlier clusters have responded. */
 function isDecided<List extends ClusterList>(
-  answers: readonly (ClusterAnswer<List> | undefined)[],
-  find: (answer: ClusterAnswer<List>) => unknown,
+  responses: readonly (ClusterResponse<List> | undefined)[],
+  find: (response: ClusterResponse<List>) => unknown,
 ): boolean {
-  for (const answer of answers) {
-    if (answer === undefined) return false;
-    if (find(answer) !== undefined) return true;
+  for (const response of responses) {
+    if (response === undefined) return false;
+    if (find(response) !== undefined) return true;
   }
   return false;
 }

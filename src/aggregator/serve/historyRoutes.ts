@@ -38,7 +38,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
 
   registrar.route(routes.fleetEvents, async ({ query }) => {
     const filter = filterOf(query);
-    await recorder.settle();
+    await recorder.flush();
     const { events, next } = await store.page(filter, toPosition(query.before), query.limit ?? defaultLimit);
     const isInMemory = store.backend === 'memory';
     return {
@@ -57,7 +57,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
 
   registrar.route(routes.fleetEventsExport, async ({ query }, _request, reply) => {
     const { format } = query;
-    await recorder.settle();
+    await recorder.flush();
     const file = exportEvents(store, filterOf(query), format);
     // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await file.next();

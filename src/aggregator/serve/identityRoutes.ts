@@ -5,8 +5,8 @@ import { actorSchema, noteOnPermissions } from '../../contract/intent/permission
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
 import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
-import type { FirstKeyOffer } from '../identity/firstKeyOffer.ts';
-import { isUsable, type KeyChanger, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
+import type { BootstrapSecret } from '../identity/firstKeyOffer.ts';
+import { isUsable, type AuditActor, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
@@ -18,7 +18,7 @@ export interface IdentityRoutesOptions {
   readonly ring: KeyRing | null;
   /** All keys, including those in the configuration. */
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
-  readonly firstKey: FirstKeyOffer | null;
+  readonly firstKey: BootstrapSecret | null;
 }
 
 const dayMs = 24 * 3600_000;
@@ -51,9 +51,9 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
   });
 
   registrar.route(identityRoutes.keys, async (_input, request) => {
-    const own = identityOf(request);
-    if (isPluginKey(own)) return { keys: [await toPluginRow(own, store)] };
-    if (!own.permissions.includes('admin')) throw permissionMissing('admin');
+    const identity = identityOf(request);
+    if (isPluginKey(identity)) return { keys: [await toPluginRow(identity, store)] };
+    if (!identity.permissions.includes('admin')) throw permissionMissing('admin');
     const stored = (await store?.keys.list()) ?? [];
     return { keys: stored.map((key) => toRow(key, store?.clock.now() ?? 0)) };
   });
@@ -91,8 +91,8 @@ function registerKeyRoutes(
     if (firstKey?.matches(body.bootstrap_secret ?? body.api_key) !== true)
       throw ReplyError.detail(403, apiKeyMessages.bootstrapSecretRequired());
     const label = body.label ?? null;
-    const named = actorSchema.safeParse(label);
-    const actor = body.actor ?? (isPlugin ? 'NetBox' : named.success ? named.data : 'first key');
+    const parsedActor = actorSchema.safeParse(label);
+    const actor = body.actor ?? (isPlugin ? 'NetBox' : parsedActor.success ? parsedActor.data : 'first key');
     await translateErrors(() =>
       keys.bootstrap(
         body.api_key,
@@ -115,7 +115,7 @@ function registerKeyRoutes(
           label: label ?? null,
           expiresAtMs: days === undefined ? null : clock.now() + days * dayMs,
         },
-        changerOf(request),
+        auditActorOf(request),
       ),
     );
     await ring.refresh();
@@ -124,13 +124,13 @@ function registerKeyRoutes(
   });
 
   registrar.route(identityRoutes.rotateKey, async ({ params }, request) => {
-    const { key, stored } = await translateErrors(() => keys.rotate(params.id, changerOf(request)));
+    const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
     await ring.refresh();
     return { ...toRow(stored, clock.now()), raw_key: key, note: noteOnPermissions(stored.permissions) };
   });
 
   registrar.route(identityRoutes.revokeKey, async ({ params }, request, reply) => {
-    await translateErrors(() => keys.revoke(params.id, changerOf(request), true));
+    await translateErrors(() => keys.revoke(params.id, auditActorOf(request), true));
     await ring.refresh();
     await reply.code(204).send();
   });
@@ -143,7 +143,7 @@ export function identityOf(request: FastifyRequest): NonNullable<FastifyRequest[
 }
 
 /** Returns the caller as the audit journal records it. */
-export function changerOf(request: FastifyRequest): KeyChanger {
+export function auditActorOf(request: FastifyRequest): AuditActor {
   const { actor, id } = identityOf(request);
   return { actor, keyId: id };
 }

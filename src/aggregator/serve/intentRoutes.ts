@@ -70,10 +70,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const actorOf = (request: FastifyRequest): IntentActor =>
     toActor(identityOf(request), () => renewIdentity(request));
   const translateErrors =
-    <Input, Answer>(answer: (input: Input, request: FastifyRequest) => Promise<Answer>) =>
-    async (input: Input, request: FastifyRequest): Promise<Answer> => {
+    <Input, Result>(handler: (input: Input, request: FastifyRequest) => Promise<Result>) =>
+    async (input: Input, request: FastifyRequest): Promise<Result> => {
       try {
-        return await answer(input, request);
+        return await handler(input, request);
       } catch (error) {
         throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
       }
@@ -88,7 +88,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       : undefined;
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(asNetBoxMeans) : diffs;
-  const wire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
+  const toWire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
     toWireDeletion(record, await intent.store.deletions.history(record.id), {
       actor,
       settings: await intent.settings(),
@@ -128,10 +128,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         return toWireRun(started);
       }
       await intent.runs.settledWithin(runUuid, maxApplyWaitMs);
-      const now = (await intent.store.runs.find(runUuid)) ?? started;
+      const current = (await intent.store.runs.find(runUuid)) ?? started;
       // A longer run continues in the background, and the client can poll or stream it.
-      if (now.run.state === 'running') reply.code(202);
-      return toWireRun(now);
+      if (current.run.state === 'running') reply.code(202);
+      return toWireRun(current);
     })(input, request);
   });
 
@@ -251,7 +251,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         ...(query.before === undefined ? {} : { beforeId: query.before }),
       });
       return {
-        requests: await Promise.all(records.map((record) => wire(record, actor))),
+        requests: await Promise.all(records.map((record) => toWire(record, actor))),
         next_before: records.length < limit ? null : (records.at(-1)?.id ?? null),
       };
     }),
@@ -270,7 +270,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         action: body.action ?? 'destroy',
         ...(body.snapshot === undefined ? {} : { snapshot: body.snapshot }),
       });
-      return wire(record, actor);
+      return toWire(record, actor);
     }),
   );
 
@@ -278,7 +278,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.deletionRequest,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
-      return wire(await intent.deletions.find(params.id), actor);
+      return toWire(await intent.deletions.find(params.id), actor);
     }),
   );
 
@@ -291,7 +291,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.approveDeletion,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      return wire(await intent.deletions.approve(params.id, actor, body), actor);
+      return toWire(await intent.deletions.approve(params.id, actor, body), actor);
     }),
   );
 
@@ -299,7 +299,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.rejectDeletion,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      return wire(await intent.deletions.reject(params.id, actor, body.reason), actor);
+      return toWire(await intent.deletions.reject(params.id, actor, body.reason), actor);
     }),
   );
 
@@ -336,16 +336,16 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
 /** Builds the actor from the API key alone. Nothing else in a request affects it. */
 function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>): IntentActor {
-  const { actor, id, permissions, madeBy, makers } = identity;
+  const { actor, id, permissions, issuedBy: madeBy, issuers: makers } = identity;
   return {
     actor,
     keyId: id,
     keyMadeBy: madeBy,
     keyMakers: makers,
-    has: (permission) => permissions.some((one) => one === permission),
+    has: (permission) => permissions.some((granted) => granted === permission),
     renewed: async () => {
-      const now = await renew();
-      return now === null || now.id !== id || now.actor !== actor ? null : toActor(now, renew);
+      const current = await renew();
+      return current === null || current.id !== id || current.actor !== actor ? null : toActor(current, renew);
     },
   };
 }

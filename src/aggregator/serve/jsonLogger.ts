@@ -18,21 +18,21 @@ export interface JsonLoggerOptions {
 /** Creates a logger that writes one JSON object per line. Credentials are redacted by field name, format and value. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
   const { secrets } = options;
-  let known = { count: 0, hider: new TextHider([]) };
+  let known = { count: 0, masker: new TextHider([]) };
   const withoutSecrets = (line: string): string => {
     if (known.count !== secrets.length) {
-      const written = secrets
+      const escaped = secrets
         .filter((secret) => secret.length >= shortestSecret)
         .map((secret) => JSON.stringify(secret).slice(1, -1));
-      known = { count: secrets.length, hider: new TextHider(written) };
+      known = { count: secrets.length, masker: new TextHider(escaped) };
     }
-    return known.hider.hide(line, '[redacted]');
+    return known.masker.hide(line, '[redacted]');
   };
-  const lowest = logLevels.indexOf(options.minimum);
+  const minIndex = logLevels.indexOf(options.minimum);
   const writer =
     (level: LogLevel): Logger['info'] =>
     (message, data) => {
-      if (logLevels.indexOf(level) < lowest) return;
+      if (logLevels.indexOf(level) < minIndex) return;
       const entry = {
         time: new Date(options.clock.now()).toISOString(),
         level,

@@ -3,24 +3,24 @@ import { isRow } from '../../pve/values.ts';
 /** Serializes large JSON responses in chunks, so that they do not block the event loop. */
 
 /** The minimum length of every chunk except the last. It corresponds to a few milliseconds of work. */
-const pieceLength = 500_000;
+const minChunkLength = 500_000;
 
 /** How many rows are serialized in one call. */
-const rowsAtOnce = 200;
+const rowsPerBatch = 200;
 
 /** No response nests its lists of rows deeper than this. */
-const deepestList = 3;
+const maxListDepth = 3;
 
 /**
  * Lazily yields the output of `JSON.stringify` in chunks.
  *
  * @param value plain data without `toJSON` methods.
  */
-export function* jsonPieces(value: unknown): Generator<string, void> {
+export function* jsonChunks(value: unknown): Generator<string, void> {
   let text = '';
   for (const part of partsOf(value, 0)) {
     text += part;
-    if (text.length < pieceLength) continue;
+    if (text.length < minChunkLength) continue;
     yield text;
     text = '';
   }
@@ -29,13 +29,13 @@ export function* jsonPieces(value: unknown): Generator<string, void> {
 
 function* partsOf(value: unknown, depth: number): Generator<string, void> {
   if (Array.isArray(value) && value.length > 0) yield* listParts(value, depth);
-  else if (isRow(value) && depth < deepestList && hasList(value)) {
-    let before = '{';
+  else if (isRow(value) && depth < maxListDepth && hasList(value)) {
+    let separator = '{';
     for (const [name, field] of Object.entries(value)) {
       if (field === undefined) continue;
-      yield `${before}${JSON.stringify(name)}:`;
+      yield `${separator}${JSON.stringify(name)}:`;
       yield* partsOf(field, depth + 1);
-      before = ',';
+      separator = ',';
     }
     yield '}';
   } else yield JSON.stringify(value) ?? 'null';
@@ -44,10 +44,10 @@ function* partsOf(value: unknown, depth: number): Generator<string, void> {
 function* listParts(list: readonly unknown[], depth: number): Generator<string, void> {
   const [first] = list;
   // Items that contain lists, such as clusters, are few but large, so they are split further.
-  const isOfRows = depth >= deepestList || list.length > rowsAtOnce || !isRow(first) || !hasList(first);
-  for (let at = 0; at < list.length; at += isOfRows ? rowsAtOnce : 1) {
+  const isFlat = depth >= maxListDepth || list.length > rowsPerBatch || !isRow(first) || !hasList(first);
+  for (let at = 0; at < list.length; at += isFlat ? rowsPerBatch : 1) {
     yield at === 0 ? '[' : ',';
-    if (isOfRows) yield JSON.stringify(list.slice(at, at + rowsAtOnce)).slice(1, -1);
+    if (isFlat) yield JSON.stringify(list.slice(at, at + rowsPerBatch)).slice(1, -1);
     else yield* partsOf(list[at], depth + 1);
   }
   yield ']';

@@ -30,10 +30,10 @@ export function registerNetBoxRoutes(
 
   registrar.route(netboxRoutes.netboxState, async () => stateOf(await requireService()));
 
-  registrar.route(netboxRoutes.netboxDifference, async () => explained((await requireService()).compare()));
+  registrar.route(netboxRoutes.netboxDifference, async () => translateErrors((await requireService()).compare()));
 
   registrar.route(netboxRoutes.netboxObjects, async () => ({
-    objects: await explained((await requireService()).objects()),
+    objects: await translateErrors((await requireService()).objects()),
   }));
 
   registrar.route(netboxRoutes.updateNetBox, async ({ body }, request, reply) => {
@@ -57,9 +57,9 @@ export function registerNetBoxRoutes(
 }
 
 /** Reports a NetBox failure as 502, because it is not an error in the aggregator. */
-async function explained<T>(answer: Promise<T>): Promise<T> {
+async function translateErrors<T>(result: Promise<T>): Promise<T> {
   try {
-    return await answer;
+    return await result;
   } catch (error) {
     if (error instanceof NetBoxRunError) throw ReplyError.application(502, error.message);
     throw error;

@@ -103,7 +103,7 @@ function operation(row: AnyRoute): JsonSchema {
   };
 }
 
-const successTexts = {
+const successDescriptions = {
   101: openApiMessages.switchingProtocols,
   200: openApiMessages.ok,
   201: openApiMessages.created,
@@ -111,8 +111,8 @@ const successTexts = {
   204: openApiMessages.noContent,
 } as const;
 
-function success(status: keyof typeof successTexts, row: AnyRoute): JsonSchema {
-  const description = successTexts[status]();
+function success(status: keyof typeof successDescriptions, row: AnyRoute): JsonSchema {
+  const description = successDescriptions[status]();
   if (status === 101 || status === 204) return { description };
   const content = (row.mediaTypes ?? ['application/json']).map((type) => [
     type,
@@ -130,12 +130,12 @@ function describePermissions(permission: string | null, { oneOf, permissionRule 
   return sentences.join(' ');
 }
 
-function parameters(schema: z.ZodType, place: 'path' | 'query'): JsonSchema[] {
+function parameters(schema: z.ZodType, location: 'path' | 'query'): JsonSchema[] {
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries(schema.shape as Record<string, z.ZodType>).map(([name, field]) => ({
     name,
-    in: place,
-    required: place === 'path' || !field.safeParse(undefined).success,
+    in: location,
+    required: location === 'path' || !field.safeParse(undefined).success,
     schema: toSchema(field),
   }));
 }

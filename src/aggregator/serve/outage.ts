@@ -1,17 +1,17 @@
 import type { ClusterList } from '../collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { type ClusterAnswer, failureOf } from './askClusters.ts';
+import { type ClusterResponse, failureOf } from './askClusters.ts';
 import { ReplyError } from './replyError.ts';
 
-type QueriedCluster = Pick<ClusterAnswer<ClusterList>, 'reader' | 'clusterName'>;
+type QueriedCluster = Pick<ClusterResponse<ClusterList>, 'reader' | 'clusterName'>;
 
 /** Returns a 502 that names the unreachable clusters and their errors. */
-export function outage(silent: readonly { readonly from: QueriedCluster; readonly why: string }[]): ReplyError {
-  const reported = silent.map(({ from, why }) => ({ name: nameOf(from), why }));
+export function unreachableError(failures: readonly { readonly from: QueriedCluster; readonly reason: string }[]): ReplyError {
+  const reported = failures.map(({ from, reason }) => ({ name: nameOf(from), why: reason }));
   return ReplyError.application(
     502,
     apiErrorMessages.clustersUnreachable({ clusters: reported.map(({ name }) => name).join(', ') }),
-    reported.map(({ name, why }) => `${name}: ${why}`).join('; '),
+    reported.map(({ name, why: reason }) => `${name}: ${reason}`).join('; '),
   );
 }
 
@@ -20,14 +20,14 @@ export function outage(silent: readonly { readonly from: QueriedCluster; readonl
  * time and deletes every node that a successful response lacks.
  */
 export function rejectIfAllFailed<List extends ClusterList>(
-  answers: readonly ClusterAnswer<List>[],
+  responses: readonly ClusterResponse<List>[],
   list: NoInfer<List>,
 ): void {
-  const silent = answers.flatMap((from) => {
+  const failures = responses.flatMap((from) => {
     const failure = failureOf(from.results[list]);
     return failure === null ? [] : [{ from, why: failure.message }];
   });
-  if (silent.length > 0 && silent.length === answers.length) throw outage(silent);
+  if (failures.length > 0 && failures.length === responses.length) throw unreachableError(failures);
 }
 
 /** Returns the configured name, followed by the Proxmox name if that differs. */

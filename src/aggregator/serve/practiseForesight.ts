@@ -10,10 +10,10 @@ import { toClusterSnapshot } from './pictureOfCluster.ts';
  * The number of HA resources in the sample, small enough for a few milliseconds per run. Smaller clusters need no
  * warm-up.
  */
-const partSize = 300;
+const sampleSize = 300;
 
 /** The number of runs after which the JIT has compiled the code. */
-const questions = 10;
+const iterations = 10;
 
 /**
  * Warms up the JIT compiler with a few small predictions on the first large cluster, one per event loop turn. Without
@@ -27,15 +27,15 @@ export function warmUpPrediction(
   let next: Disposable | null = null;
   const subscription = collector.onDidChange(({ upserted }) => {
     const [first] = upserted.resources;
-    if (first === undefined || upserted.resources.length < partSize) return;
+    if (first === undefined || upserted.resources.length < sampleSize) return;
     subscription.dispose();
-    const whole = toClusterSnapshot(collector.records(first.cluster));
-    if (whole === null) return;
-    const snapshot = partOf(whole);
+    const full = toClusterSnapshot(collector.records(first.cluster));
+    if (full === null) return;
+    const snapshot = sampleOf(full);
     const nodes = [...new Set(snapshot.resources.flatMap(({ node }) => node ?? []))];
     const run = (count: number): void => {
       const node = nodes[count % nodes.length];
-      if (count === questions || node === undefined) return;
+      if (count === iterations || node === undefined) return;
       runWhatIf(snapshot, [node]);
       next = clock.setTimeout(() => run(count + 1), 0);
     };
@@ -49,8 +49,8 @@ export function warmUpPrediction(
   };
 }
 
-function partOf(snapshot: ClusterSnapshot): ClusterSnapshot {
-  const resources = snapshot.resources.slice(0, partSize);
+function sampleOf(snapshot: ClusterSnapshot): ClusterSnapshot {
+  const resources = snapshot.resources.slice(0, sampleSize);
   const sids = new Set(resources.map(({ sid }) => sid));
   return { ...snapshot, resources, guests: snapshot.guests.filter((guest) => sids.has(sidOf(guest))) };
 }

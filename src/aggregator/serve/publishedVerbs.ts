@@ -12,7 +12,7 @@ import { requireRunPermissions } from '../changes/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { runName } from './runName.ts';
+import { idempotentRunId } from './runName.ts';
 import { streamMigration } from './stream/migrationStream.ts';
 import { watchRun } from './stream/watchRun.ts';
 
@@ -28,13 +28,13 @@ export interface CompatOperationsOptions {
     request: FastifyRequest,
   ) => Promise<IntentCluster>;
   /** Wraps a handler so that rejections become error responses. */
-  readonly translateErrors: <Input, Answer>(
-    answer: (input: Input, request: FastifyRequest) => Promise<Answer>,
-  ) => (input: Input, request: FastifyRequest) => Promise<Answer>;
+  readonly translateErrors: <Input, Result>(
+    handler: (input: Input, request: FastifyRequest) => Promise<Result>,
+  ) => (input: Input, request: FastifyRequest) => Promise<Result>;
 }
 
 /** How long Proxmox may take to return a task ID. Clients time out after 30s. */
-const dispatchMs = 25_000;
+const dispatchTimeoutMs = 25_000;
 
 /** The proxbox-api result for a guest that is already in the requested state, by operation. */
 const noOpResults: Readonly<Partial<Record<GuestOperation, string>>> = {
@@ -46,7 +46,7 @@ const noOpResults: Readonly<Partial<Record<GuestOperation, string>>> = {
 };
 
 /** The rejection reasons that proxbox-api names differently. */
-const publishedReasons: Readonly<Record<string, string>> = {
+const compatReasons: Readonly<Record<string, string>> = {
   guest_gone: 'vm_not_found_in_cluster',
   permission_missing: 'permission_denied',
   key_revoked: 'permission_denied',
@@ -88,7 +88,7 @@ function registerRoutesFor(
           apiErrorMessages.wrongGuestType({ vmid, cluster: cluster.key, type: kind }),
         );
       const key = request.headers['idempotency-key'];
-      const uuid = await runName(
+      const uuid = await idempotentRunId(
         runs,
         intent.clock,
         typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, verb, vmid].join('\n') : null,
@@ -104,7 +104,7 @@ function registerRoutesFor(
           .catch((error: unknown) => {
             throw error instanceof ChangeRejectedError ? toCompatError(error) : error;
           });
-      const item = await dispatched(intent, uuid);
+      const item = await waitForDispatch(intent, uuid);
       const preflight =
         guest !== null && migrationReasons.has(item.reason)
           ? await cluster.api.get(`${guestPath(guest.node, kind, vmid)}/migrate`).catch(() => null)
@@ -161,38 +161,38 @@ function registerRoutesFor(
 /** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
 function optionsOf(verb: GuestOperation, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { snapname, vmstate, ...rest } = body;
-  const given: Record<string, unknown> = {
+  const provided: Record<string, unknown> = {
     ...(snapname === undefined ? {} : { name: snapname }),
     ...(vmstate === undefined ? {} : { with_memory: vmstate === true || vmstate === 1 }),
     ...rest,
   };
   if (verb === 'snapshot')
-    given.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
+    provided.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
   const { takes } = guestOperations[verb];
-  return Object.fromEntries(Object.entries(given).filter(([name]) => Object.hasOwn(takes, name)));
+  return Object.fromEntries(Object.entries(provided).filter(([name]) => Object.hasOwn(takes, name)));
 }
 
 /** Resolves with the step once it has a Proxmox task ID or has ended without one. */
-async function dispatched(intent: IntentService, uuid: string): Promise<RunItemRecord> {
+async function waitForDispatch(intent: IntentService, uuid: string): Promise<RunItemRecord> {
   const read = async (): Promise<RunItemRecord | undefined> => (await intent.store.runs.find(uuid))?.items[0];
-  const isThere = (item: RunItemRecord | undefined): item is RunItemRecord =>
+  const isDispatched = (item: RunItemRecord | undefined): item is RunItemRecord =>
     item !== undefined && (item.upid !== null || item.ended_at_ms !== null);
-  const owned = new DisposableStore();
+  const disposables = new DisposableStore();
   const item = new Promise<RunItemRecord>((resolve, reject) => {
     const check = async (): Promise<void> => {
-      const now = await read();
-      if (isThere(now)) resolve(now);
+      const current = await read();
+      if (isDispatched(current)) resolve(current);
     };
-    owned.add(watchRun(intent, uuid, () => void check().catch(reject)));
-    const late = (): void =>
+    disposables.add(watchRun(intent, uuid, () => void check().catch(reject)));
+    const onTimeout = (): void =>
       reject(new ChangeRejectedError(504, 'proxmox_timeout', apiErrorMessages.dispatchTimedOut({ run: uuid })));
-    owned.add(systemClock.setTimeout(late, dispatchMs));
+    disposables.add(systemClock.setTimeout(onTimeout, dispatchTimeoutMs));
   });
-  return item.finally(() => owned.dispose());
+  return item.finally(() => disposables.dispose());
 }
 
 function toCompatError({ status, reason, detail, extra }: ChangeRejectedError): ChangeRejectedError {
-  return new ChangeRejectedError(status, publishedReasons[reason] ?? reason, detail, extra);
+  return new ChangeRejectedError(status, compatReasons[reason] ?? reason, detail, extra);
 }
 
 /** Throws a proxbox-api error if the step was not sent to Proxmox or failed there. */
@@ -201,7 +201,7 @@ function requireDispatched(
   extra: Readonly<Record<string, unknown>>,
 ): void {
   if (status !== 'failed' && status !== 'outcome_unknown') return;
-  const compatReason = publishedReasons[reason ?? ''] ?? reason ?? 'proxmox_error';
+  const compatReason = compatReasons[reason ?? ''] ?? reason ?? 'proxmox_error';
   const code =
     compatReason === 'vm_not_found_in_cluster'
       ? 404

@@ -63,7 +63,7 @@ function check(text: string, limits: SizeLimits): void {
     new JsonError(
       'too_big',
       message,
-      levels.slice(0, -1).map((one) => one.at),
+      levels.slice(0, -1).map((parent) => parent.at),
     );
   let containers = 0;
   let entries = 0;
@@ -72,7 +72,7 @@ function check(text: string, limits: SizeLimits): void {
     const level = levels.at(-1);
     switch (text[at]) {
       case '"': {
-        const end = endOfText(text, at);
+        const end = endOfString(text, at);
         if (level?.isKeyNext === true && level.keys !== null) {
           const key = keyOf(text.slice(at, end + 1));
           if (key.length > maxKeyLength)
@@ -83,8 +83,8 @@ function check(text: string, limits: SizeLimits): void {
           if (level.keys.has(key))
             throw new JsonError(
               'json_duplicate_key',
-              apiErrorMessages.duplicateJsonKey({ key: plainText(key, 80), ...placeOf(text, at) }),
-              levels.map((one) => one.at),
+              apiErrorMessages.duplicateJsonKey({ key: plainText(key, 80), ...positionOf(text, at) }),
+              levels.map((parent) => parent.at),
             );
           level.keys.add(key);
           if (level.limits.rejects(key)) unknownFields += 1;
@@ -92,7 +92,7 @@ function check(text: string, limits: SizeLimits): void {
             throw new JsonError(
               'unrecognized_keys',
               apiErrorMessages.tooManyUnknownFields({ max: maxUnknownFields }),
-              levels.map((one) => one.at),
+              levels.map((parent) => parent.at),
             );
         }
         at = end;
@@ -136,7 +136,7 @@ function check(text: string, limits: SizeLimits): void {
 }
 
 /** Returns the index of the quote that closes the string at `from`, or the input length if it is unterminated. */
-function endOfText(text: string, from: number): number {
+function endOfString(text: string, from: number): number {
   for (let end = text.indexOf('"', from + 1); end !== -1; end = text.indexOf('"', end + 1)) {
     let slashes = 0;
     while (text[end - 1 - slashes] === '\\') slashes += 1;
@@ -154,7 +154,7 @@ function keyOf(quoted: string): string {
   }
 }
 
-function placeOf(text: string, at: number): { readonly line: number; readonly column: number } {
+function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
   const before = text.slice(0, at);
   const lineStart = before.lastIndexOf('\n') + 1;
   return { line: before.split('\n').length, column: at - lineStart + 1 };

@@ -14,7 +14,7 @@ export type ErrorBody =
 
 /** An error can quote the request, so the length of its text and the number of its issues are limited. */
 const maxTextLength = 2_000;
-const maxFindings = 50;
+const maxIssues = 50;
 
 /** An error response that a handler or hook throws. Its texts are meant for the client. */
 export class ReplyError extends Error {
@@ -25,7 +25,7 @@ export class ReplyError extends Error {
   private constructor(status: number, body: ErrorBody, headers: Readonly<Record<string, string>>) {
     super(`reply ${status}`);
     this.status = status;
-    this.body = { ...body, detail: bounded(body.detail) } as ErrorBody;
+    this.body = { ...body, detail: truncate(body.detail) } as ErrorBody;
     this.headers = headers;
   }
 
@@ -55,18 +55,18 @@ export class ReplyError extends Error {
   }
 }
 
-function bounded(detail: unknown): unknown {
+function truncate(detail: unknown): unknown {
   if (typeof detail === 'string')
     return detail.length <= maxTextLength
       ? detail
       : `${detail.slice(0, maxTextLength / 2)}…${detail.slice(-maxTextLength / 2)}`;
-  if (!Array.isArray(detail) || detail.length <= maxFindings) return detail;
+  if (!Array.isArray(detail) || detail.length <= maxIssues) return detail;
   const more = {
     type: 'too_many_errors',
     loc: [],
-    msg: apiErrorMessages.moreErrors({ count: detail.length - maxFindings }),
+    msg: apiErrorMessages.moreErrors({ count: detail.length - maxIssues }),
   };
-  return [...detail.slice(0, maxFindings), more];
+  return [...detail.slice(0, maxIssues), more];
 }
 
 /** Returns the 403 for a valid key that lacks a permission. */
@@ -88,9 +88,9 @@ const restartS = 5;
  * @param isReadOnly whether the request cannot have changed anything.
  * @param isUnreachable whether the database server is not responding, which is usually temporary.
  */
-export function storeFailure(isReadOnly: boolean, isAway: boolean): ReplyError {
+export function storeFailure(isReadOnly: boolean, isUnreachable: boolean): ReplyError {
   const warning = isReadOnly ? '' : `${apiErrorMessages.mayHaveStarted()} `;
-  return isAway
+  return isUnreachable
     ? ReplyError.application(
         503,
         apiErrorMessages.storeUnreachable(),

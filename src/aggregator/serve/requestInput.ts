@@ -5,7 +5,7 @@ import { ReplyError } from './replyError.ts';
 /** Validates the path, query and body of a request. */
 
 /** One issue in a 422 response, in the format of proxbox-api but without the submitted value. */
-export interface ValidationFinding {
+export interface ValidationIssue {
   readonly type: string;
   readonly loc: readonly (string | number)[];
   readonly msg: string;
@@ -15,52 +15,52 @@ export interface ValidationFinding {
  * Parses request input with a schema, or throws a 422 that lists the issues. Unlike in proxbox-api, the submitted
  * value is not echoed, because it may be a secret in the wrong field.
  */
-export function readInput<T>(schema: z.ZodType<T>, place: 'path' | 'query' | 'body', input: unknown): T {
-  const nul = placeOfNul(input);
+export function readInput<T>(schema: z.ZodType<T>, location: 'path' | 'query' | 'body', input: unknown): T {
+  const nul = findNul(input);
   if (nul !== null)
     throw ReplyError.detail(422, [
-      { type: 'string_nul', loc: [place, ...nul], msg: apiErrorMessages.containsNul() },
+      { type: 'string_nul', loc: [location, ...nul], msg: apiErrorMessages.containsNul() },
     ]);
   const parsed = schema.safeParse(input);
   if (parsed.success) return parsed.data;
-  const findings = parsed.error.issues.flatMap((issue): ValidationFinding[] => {
+  const issues = parsed.error.issues.flatMap((issue): ValidationIssue[] => {
     const path = issue.path.map((part) => (typeof part === 'number' ? part : String(part)));
     if (issue.code === 'unrecognized_keys') {
       return issue.keys.map((key) => ({
         type: 'unrecognized_keys',
-        loc: [place, ...path, key],
-        msg: place === 'body' ? apiErrorMessages.unknownField() : apiErrorMessages.unknownParameter(),
+        loc: [location, ...path, key],
+        msg: location === 'body' ? apiErrorMessages.unknownField() : apiErrorMessages.unknownParameter(),
       }));
     }
-    return [{ type: issue.code, loc: [place, ...path], msg: issue.message }];
+    return [{ type: issue.code, loc: [location, ...path], msg: issue.message }];
   });
-  throw ReplyError.detail(422, findings);
+  throw ReplyError.detail(422, issues);
 }
 
-interface Place {
+interface PathNode {
   readonly key: string | number;
-  readonly parent: Place | null;
+  readonly parent: PathNode | null;
 }
 
 /** Returns the path of a string that contains NUL, which PostgreSQL cannot store, or `null` if there is none. */
-function placeOfNul(input: unknown): (string | number)[] | null {
+function findNul(input: unknown): (string | number)[] | null {
   // Iterative, because deeply nested input could overflow the stack.
-  const left: { readonly value: unknown; readonly at: Place | null }[] = [{ value: input, at: null }];
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+  const stack: { readonly value: unknown; readonly at: PathNode | null }[] = [{ value: input, at: null }];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { value, at } = next;
     if (typeof value === 'string' && value.includes('\0')) return pathOf(at);
     if (typeof value !== 'object' || value === null) continue;
-    for (const [key, inner] of Object.entries(value)) {
+    for (const [key, child] of Object.entries(value)) {
       if (key.includes('\0')) return pathOf(at);
-      left.push({ value: inner, at: { key: Array.isArray(value) ? Number(key) : key, parent: at } });
+      stack.push({ value: child, at: { key: Array.isArray(value) ? Number(key) : key, parent: at } });
     }
   }
   return null;
 }
 
-function pathOf(place: Place | null): (string | number)[] {
+function pathOf(location: PathNode | null): (string | number)[] {
   const path: (string | number)[] = [];
-  for (let at = place; at !== null; at = at.parent) path.unshift(at.key);
+  for (let at = location; at !== null; at = at.parent) path.unshift(at.key);
   return path;
 }
 

@@ -6,7 +6,7 @@ import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
-import { queryClusters, type ClusterAnswer, failureOf } from './askClusters.ts';
+import { queryClusters, type ClusterResponse, failureOf } from './askClusters.ts';
 import { JsonError, readJson } from './readJson.ts';
 import { ReplyError } from './replyError.ts';
 import { knownKeysOf, lastOfRepeated, readInput } from './requestInput.ts';
@@ -17,7 +17,7 @@ import { sendJson } from './sendJson.ts';
 const ignoredBodyLimitBytes = 16 * 1024;
 
 /** The limit for routes that do not declare one. */
-const usualBodyLimitBytes = 256 * 1024;
+const defaultBodyLimitBytes = 256 * 1024;
 
 /** Any entry of the route table. */
 export type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
@@ -57,7 +57,7 @@ export class RouteRegistrar {
     Body extends z.ZodType = z.ZodNever,
   >(
     row: Route<Params, Query, Reply, Body>,
-    answer: (
+    handler: (
       input: {
         readonly params: z.output<Params>;
         readonly query: z.output<Query>;
@@ -68,7 +68,7 @@ export class RouteRegistrar {
     ) => unknown,
   ): void {
     this.#add(row, (request, reply) =>
-      answer(
+      handler(
         {
           params: readParams(row.params, request),
           query: readInput(row.query, 'query', request.query) as z.output<Query>,
@@ -93,30 +93,30 @@ export class RouteRegistrar {
     row: Route<Params, Query, Reply>,
     lists: readonly List[],
     toBody: (
-      answers: readonly ClusterAnswer<List>[],
+      responses: readonly ClusterResponse<List>[],
       params: z.output<Params>,
       query: z.output<Query>,
     ) => z.output<Reply> | Promise<z.output<Reply>>,
     isEnough: (
-      answers: readonly (ClusterAnswer<List> | undefined)[],
+      responses: readonly (ClusterResponse<List> | undefined)[],
       params: z.output<Params>,
     ) => boolean = () => false,
   ): void {
     const { clock, stragglerGraceMs, maxWaitMs } = this.#options;
     this.#add(row, async (request) => {
       const params = readParams(row.params, request);
-      const given = knownKeysOf(row.query, lastOfRepeated(request.query as Record<string, unknown>));
-      const query = readInput(row.query, 'query', given) as z.output<Query>;
+      const knownParams = knownKeysOf(row.query, lastOfRepeated(request.query as Record<string, unknown>));
+      const query = readInput(row.query, 'query', knownParams) as z.output<Query>;
       const selected = await this.select(request, query);
-      const answers = await queryClusters(selected, lists, {
+      const responses = await queryClusters(selected, lists, {
         clock,
         stragglerGraceMs,
         maxWaitMs,
-        isAnew: /\bno-cache\b/i.test(request.headers['cache-control'] ?? ''),
+        bypassCache: /\bno-cache\b/i.test(request.headers['cache-control'] ?? ''),
         isEnough: (soFar) => isEnough(soFar, params),
       });
-      this.#logFailures(lists, answers);
-      return toBody(answers, params, query);
+      this.#logFailures(lists, responses);
+      return toBody(responses, params, query);
     });
   }
 
@@ -130,16 +130,16 @@ export class RouteRegistrar {
   /** Logs a failure as a warning once, and at debug level while it persists. */
   #logFailures<List extends ClusterList>(
     lists: readonly List[],
-    answers: readonly ClusterAnswer<List>[],
+    responses: readonly ClusterResponse<List>[],
   ): void {
-    for (const { reader, results: readings } of answers) {
+    for (const { reader, results: readings } of responses) {
       for (const list of lists) {
-        const place = `${reader.key} ${list}`;
-        const known = this.#failing.get(place);
-        this.#failing.delete(place);
+        const listKey = `${reader.key} ${list}`;
+        const known = this.#failing.get(listKey);
+        this.#failing.delete(listKey);
         const error = failureOf(readings[list]);
         if (error === null) continue;
-        this.#failing.set(place, error.code);
+        this.#failing.set(listKey, error.code);
         this.#options.logger[known === error.code ? 'debug' : 'warn']('could not read a cluster list', {
           cluster: reader.key,
           list,
@@ -158,7 +158,7 @@ export class RouteRegistrar {
       method: row.method === 'GET' && row.keyless ? ['GET', 'HEAD'] : row.method,
       url: row.path.replace(/\{(\w+)\}/g, ':$1'),
       config: { keyless: row.keyless, permission: row.permission === undefined ? 'view' : row.permission },
-      bodyLimit: row.body === undefined ? ignoredBodyLimitBytes : (row.maxBodyBytes ?? usualBodyLimitBytes),
+      bodyLimit: row.body === undefined ? ignoredBodyLimitBytes : (row.maxBodyBytes ?? defaultBodyLimitBytes),
       handler: async (request, reply) => {
         const body = await handle(request, reply);
         // The handler has already streamed its response, or the client has disconnected.

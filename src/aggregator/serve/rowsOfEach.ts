@@ -1,18 +1,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** How long to work before yielding. */
-const atOnceMs = 5;
+const timeSliceMs = 5;
 
 /** Like `flatMap`, but yields to the event loop every few milliseconds. */
-export async function rowsOfEach<Answer, Row>(
-  answers: readonly Answer[],
-  toRows: (answer: Answer) => readonly Row[],
+export async function flatMapYielding<Item, Row>(
+  items: readonly Item[],
+  toRows: (item: Item) => readonly Row[],
 ): Promise<Row[]> {
   const rows: Row[] = [];
   let startedMs = performance.now();
-  for (const answer of answers) {
-    for (const row of toRows(answer)) rows.push(row);
-    if (performance.now() - startedMs < atOnceMs) continue;
+  for (const item of items) {
+    for (const row of toRows(item)) rows.push(row);
+    if (performance.now() - startedMs < timeSliceMs) continue;
     await nextTurn();
     startedMs = performance.now();
   }

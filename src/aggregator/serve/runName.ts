@@ -14,7 +14,7 @@ interface StoredRuns {
  * @param clock the clock that timestamps runs. A run more than a minute in the future predates a clock change.
  * @param requestKey `null` always returns a new ID.
  */
-export async function runName(runs: StoredRuns, clock: Clock, requestKey: string | null): Promise<string> {
+export async function idempotentRunId(runs: StoredRuns, clock: Clock, requestKey: string | null): Promise<string> {
   if (requestKey === null) return randomUUID();
   const digest = createHash('sha256').update(requestKey).digest('hex').slice(0, 32);
   for (let count = 1; ; count += 1) {

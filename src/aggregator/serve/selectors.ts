@@ -18,7 +18,7 @@ const maxIds = 100;
 export function selectReaders(
   readers: readonly ClusterReader[],
   query: SelectorQuery,
-  numbered: ReadonlyMap<number, string> | null = null,
+  pluginClusterIds: ReadonlyMap<number, string> | null = null,
 ): readonly ClusterReader[] {
   const source = query.source ?? 'database';
   if (source === 'netbox') {
@@ -32,9 +32,9 @@ export function selectReaders(
     ids === null
       ? readers
       : readers.filter((reader) =>
-          numbered === null
+          pluginClusterIds === null
             ? reader.addresses.some((address) => ids.has(address.endpointId))
-            : [...ids].some((id) => numbered.get(id) === reader.key),
+            : [...ids].some((id) => pluginClusterIds.get(id) === reader.key),
         );
 
   if (query.ip_address !== undefined) {

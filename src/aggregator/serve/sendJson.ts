@@ -2,30 +2,30 @@ import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createGzip, gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { jsonPieces } from './jsonPieces.ts';
+import { jsonChunks } from './jsonPieces.ts';
 
 /** Sends JSON responses, with gzip compression and chunking for large ones. */
 
 /** Shorter responses are not compressed, because that takes longer than sending them. */
-const packedFromLength = 32 * 1024;
+const minGzipLength = 32 * 1024;
 
 /** The fastest level. It shrinks fleet records 15-fold, and higher levels gain little. */
 const gzipOptions = { level: 1 } as const;
 
 /** How many characters are sent before yielding to the event loop. It corresponds to a few milliseconds of work. */
-const turnLength = 1_000_000;
+const yieldAfterLength = 1_000_000;
 
 /** The gzip output buffer size. Each full buffer also costs an event loop turn. */
-const packedTurnLength = 256 * 1024;
+const gzipChunkBytes = 256 * 1024;
 
 /** Sends plain data as JSON. Large values are streamed in chunks so that they do not block other requests. */
 export function sendJson(request: FastifyRequest, reply: FastifyReply, body: unknown): FastifyReply {
-  const pieces = jsonPieces(body);
-  const text = pieces.next().value ?? '';
-  const next = pieces.next();
+  const chunks = jsonChunks(body);
+  const text = chunks.next().value ?? '';
+  const next = chunks.next();
   return next.done === true
     ? sendText(request, reply, text)
-    : sendJsonPieces(request, reply, chain([text, next.value], pieces));
+    : sendJsonChunks(request, reply, chain([text, next.value], chunks));
 }
 
 function* chain(...parts: readonly Iterable<string>[]): Generator<string, void> {
@@ -35,7 +35,7 @@ function* chain(...parts: readonly Iterable<string>[]): Generator<string, void> 
 /** Sends a complete text, compressed if it is long and the client accepts gzip. */
 function sendText(request: FastifyRequest, reply: FastifyReply, text: string): FastifyReply {
   reply.type('application/json; charset=utf-8');
-  if (text.length < packedFromLength) return reply.send(text);
+  if (text.length < minGzipLength) return reply.send(text);
   reply.header('vary', 'accept-encoding');
   if (!acceptsGzip(request.headers['accept-encoding'])) return reply.send(text);
   // Compress synchronously. It takes a few milliseconds, which is less than a thread pool round trip on a busy
@@ -44,27 +44,27 @@ function sendText(request: FastifyRequest, reply: FastifyReply, text: string): F
 }
 
 /** Streams lazily generated JSON, yielding between chunks. It is compressed if the client accepts gzip. */
-export function sendJsonPieces(
+export function sendJsonChunks(
   request: FastifyRequest,
   reply: FastifyReply,
-  pieces: Iterable<string>,
+  chunks: Iterable<string>,
 ): FastifyReply {
   // Stream strings. Allocating a buffer per chunk would trigger a full garbage collection during a large response.
-  const text = Readable.from(inTurns(pieces), { highWaterMark: 1 });
+  const text = Readable.from(batchAndYield(chunks), { highWaterMark: 1 });
   reply.type('application/json; charset=utf-8').header('vary', 'accept-encoding');
   if (!acceptsGzip(request.headers['accept-encoding'])) return reply.send(text);
-  const packed = createGzip({ ...gzipOptions, chunkSize: packedTurnLength });
-  text.on('error', (error) => packed.destroy(error));
-  packed.on('close', () => text.destroy());
-  return reply.header('content-encoding', 'gzip').send(text.pipe(packed));
+  const compressed = createGzip({ ...gzipOptions, chunkSize: gzipChunkBytes });
+  text.on('error', (error) => compressed.destroy(error));
+  compressed.on('close', () => text.destroy());
+  return reply.header('content-encoding', 'gzip').send(text.pipe(compressed));
 }
 
 /** Batches small chunks, because each yield is slow in a busy process. */
-async function* inTurns(pieces: Iterable<string>): AsyncGenerator<string, void> {
+async function* batchAndYield(chunks: Iterable<string>): AsyncGenerator<string, void> {
   let text = '';
-  for (const piece of pieces) {
-    text += piece;
-    if (text.length < turnLength) continue;
+  for (const chunk of chunks) {
+    text += chunk;
+    if (text.length < yieldAfterLength) continue;
     yield text;
     text = '';
     await nextTurn();

@@ -1,7 +1,7 @@
 import { settingsRoutes } from '../../contract/intent/settings.ts';
 import { type Settings, SettingsChangeError, type SettingsRepository } from '../store/settingsRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { changerOf } from './identityRoutes.ts';
+import { auditActorOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -35,7 +35,7 @@ export function registerSettingsRoutes(
         },
       ]);
     try {
-      return toWire(await settings.change(body, changerOf(request)), clusters);
+      return toWire(await settings.change(body, auditActorOf(request)), clusters);
     } catch (error) {
       if (error instanceof SettingsChangeError) throw ReplyError.rejection(403, error.code, error.message);
       throw error;

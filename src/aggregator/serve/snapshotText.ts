@@ -2,10 +2,10 @@ import type { FleetSnapshot } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 
 /** The number of records per chunk, about 100 kB. Other requests can run between chunks. */
-const recordsPerPiece = 200;
+const recordsPerChunk = 200;
 
 /** Lazily yields the JSON of a fleet snapshot in chunks. */
-export function* snapshotText({
+export function* serializeSnapshot({
   clusters,
   nodes,
   groups,
@@ -20,9 +20,9 @@ export function* snapshotText({
   for (const name of fleetListNames) {
     const list: readonly unknown[] = lists[name];
     text += `,"${name}":[`;
-    for (let at = 0; at < list.length; at += recordsPerPiece) {
+    for (let at = 0; at < list.length; at += recordsPerChunk) {
       if (at > 0) text += ',';
-      yield text + JSON.stringify(list.slice(at, at + recordsPerPiece)).slice(1, -1);
+      yield text + JSON.stringify(list.slice(at, at + recordsPerChunk)).slice(1, -1);
       text = '';
     }
     text += ']';

@@ -10,7 +10,7 @@ export interface AcknowledgementRepository {
   /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
   end(cluster: string, alarm: string, atMs: number): Promise<boolean>;
   /** Deletes acknowledgements before a time, but keeps the newest 1,000 in case the clock is wrong. */
-  forgetBefore(ms: number): Promise<void>;
+  deleteBefore(ms: number): Promise<void>;
 }
 
 const minRetained = 1_000;
@@ -50,7 +50,7 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
         .executeTakeFirst();
       return numDeletedRows > 0n;
     },
-    async forgetBefore(ms) {
+    async deleteBefore(ms) {
       const oldestRetained = db
         .selectFrom('acknowledgements')
         .select('at_ms')

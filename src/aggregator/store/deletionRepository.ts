@@ -11,8 +11,8 @@ import type {
   DeletionStepRow,
   StoreSchema,
 } from '../database/schema.ts';
-import { isLeaseOver } from './leaseEnd.ts';
-import { storedJson } from './storedJson.ts';
+import { isLeaseExpired } from './leaseEnd.ts';
+import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** Stores approval requests for deletions and rollbacks, and their history. */
@@ -20,17 +20,17 @@ import { storeMessages } from './storeMessages.ts';
 const openStates = ['pending', 'approved', 'executing'] as const;
 
 /** The fields of a request that are stored as JSON. */
-interface Held {
+interface JsonFields {
   /** The state of the guest when the request was created. */
   readonly snapshot: GuestSnapshot;
   readonly target: RequestTarget | null;
 }
 
 /** A stored request with its JSON columns parsed. */
-export type DeletionRecord = Omit<DeletionRequestRow, 'snapshot_json' | 'target_json'> & Held;
+export type DeletionRecord = Omit<DeletionRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
 
 /** A new request. Omitted fields are `null`. */
-export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> & Held;
+export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> & JsonFields;
 
 /** The fields that can be updated. */
 export type DeletionPatch = Updateable<DeletionRequestsTable>;
@@ -61,18 +61,18 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
   const records = async (query: ReturnType<typeof select>): Promise<DeletionRecord[]> =>
     (await query.execute()).map(toRecord);
   const addStep = async (
-    on: Kysely<StoreSchema>,
+    tx: Kysely<StoreSchema>,
     { id, state, updated_at_ms }: DeletionRequestRow,
     from: DeletionRecord['state'] | null,
     step: DeletionStep,
   ): Promise<void> => {
-    const of = on.selectFrom('deletion_history').where('request_id', '=', id);
-    await on
+    const steps = tx.selectFrom('deletion_history').where('request_id', '=', id);
+    await tx
       .insertInto('deletion_history')
       .values({
         ...{ ...step, note: cleaned(step.note) },
         ...{ request_id: id, at_ms: updated_at_ms, from_state: from, to_state: state },
-        seq: of.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq')),
+        seq: steps.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq')),
       })
       .execute();
   };
@@ -93,17 +93,17 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       step: DeletionStep,
     ): Promise<DeletionRecord | null> {
       const target_json = target === null ? null : JSON.stringify(target);
-      const filed = { ...fields, reason: cleaned(fields.reason), snapshot_json: JSON.stringify(snapshot) };
-      return db.transaction().execute(async (on) => {
-        const row = await on
+      const columns = { ...fields, reason: cleaned(fields.reason), snapshot_json: JSON.stringify(snapshot) };
+      return db.transaction().execute(async (tx) => {
+        const row = await tx
           .insertInto('deletion_requests')
-          .values({ ...filed, target_json })
+          .values({ ...columns, target_json })
           // A unique index on open requests resolves concurrent attempts.
           .onConflict((conflict) => conflict.doNothing())
           .returningAll()
           .executeTakeFirst();
         if (row === undefined) return null;
-        await addStep(on, row, null, step);
+        await addStep(tx, row, null, step);
         return toRecord(row);
       });
     },
@@ -131,20 +131,20 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
      * and writes nothing after a concurrent update.
      */
     async change(
-      seen: Pick<DeletionRecord, 'id' | 'version' | 'state'>,
+      expected: Pick<DeletionRecord, 'id' | 'version' | 'state'>,
       patch: DeletionPatch,
       step: DeletionStep | null = null,
     ): Promise<DeletionRecord | null> {
-      return db.transaction().execute(async (on) => {
-        const row = await on
+      return db.transaction().execute(async (tx) => {
+        const row = await tx
           .updateTable('deletion_requests')
-          .set({ ...patch, reject_reason: cleaned(patch.reject_reason), version: seen.version + 1 })
-          .where('id', '=', seen.id)
-          .where('version', '=', seen.version)
+          .set({ ...patch, reject_reason: cleaned(patch.reject_reason), version: expected.version + 1 })
+          .where('id', '=', expected.id)
+          .where('version', '=', expected.version)
           .returningAll()
           .executeTakeFirst();
         if (row === undefined) return null;
-        if (step !== null) await addStep(on, row, seen.state, step);
+        if (step !== null) await addStep(tx, row, expected.state, step);
         return toRecord(row);
       });
     },
@@ -163,15 +163,15 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
 
     /** Returns the executing requests whose lease has expired. */
     abandoned: (nowMs: number): Promise<DeletionRecord[]> =>
-      records(select().where('state', '=', 'executing').where(isLeaseOver(nowMs))),
+      records(select().where('state', '=', 'executing').where(isLeaseExpired(nowMs))),
   };
 }
 
 function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): DeletionRecord {
   return {
     ...row,
-    snapshot: guestSnapshotSchema.safeParse(storedJson(snapshot_json)).data ?? unreadable(row),
-    target: requestTargetSchema.safeParse(storedJson(target_json)).data ?? null,
+    snapshot: guestSnapshotSchema.safeParse(parseStoredJson(snapshot_json)).data ?? unreadable(row),
+    target: requestTargetSchema.safeParse(parseStoredJson(target_json)).data ?? null,
   };
 }
 
@@ -179,7 +179,7 @@ function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): D
  * Returns a placeholder for an unreadable guest state, so that the request can still be listed. It never matches the
  * live guest.
  */
-function unreadable({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof Held>) {
+function unreadable({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof JsonFields>) {
   const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];

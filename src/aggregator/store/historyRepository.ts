@@ -9,14 +9,14 @@ import type {
   TimelineLaneRow,
 } from '../database/schema.ts';
 import {
-  clockSlackMs,
+  clockSkewMs,
   eventId,
   type HistoryFilter,
   type HistoryStore,
   classifyChange,
   type LastState,
   type StateChange,
-  type SeenTask,
+  type ClusterTask,
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
 
@@ -27,7 +27,7 @@ const rowsPerStatement = 500;
 /** The rows per delete. SQLite is synchronous, so a large delete would block everything else. */
 const rowsPerRemoval = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */
-const maxTries = 10;
+const maxAttempts = 10;
 
 /** The key of the row that records up to when events were pruned. */
 const pruned = { cluster: '', lane: 'pruned' } as const;
@@ -44,53 +44,53 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       return rows.map(toLastState);
     },
 
-    async apply(cluster, moves) {
+    async apply(cluster, changes) {
       // Every aggregator locks rows in the same order, which prevents deadlocks.
-      const ordered = [...moves].sort((a, b) => (a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0));
-      return db.transaction().execute(async (within) => {
-        const known = await readStates(within, cluster, ordered);
-        await insertNewStates(within, cluster, ordered, known);
+      const ordered = [...changes].sort((a, b) => (a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0));
+      return db.transaction().execute(async (tx) => {
+        const known = await readStates(tx, cluster, ordered);
+        await insertNewStates(tx, cluster, ordered, known);
         const events: NewEvent[] = [];
-        for (const move of ordered) {
-          const event = await applyChange(within, cluster, move, known, clock.now());
+        for (const change of ordered) {
+          const event = await applyChange(tx, cluster, change, known, clock.now());
           if (event !== null) events.push(event);
         }
-        await writeEvents(within, events);
+        await writeEvents(tx, events);
         return [...known.values()].map(toLastState);
       });
     },
 
-    async see(cluster, atMs) {
-      const of = { cluster, lane: 'reading' };
+    async recordPoll(cluster, atMs) {
+      const primaryKey = { cluster, lane: 'reading' };
       await db
         .updateTable('timeline_lanes')
         .set({ seen_at_ms: atMs })
-        .where((where) => where.and(of))
+        .where((where) => where.and(primaryKey))
         .where('state', '=', 'read')
         .where((where) =>
           where.or([
             where('seen_at_ms', 'is', null),
             where('seen_at_ms', '<', atMs),
             // A timestamp in the future came from a wrong clock.
-            where('seen_at_ms', '>', atMs + clockSlackMs),
+            where('seen_at_ms', '>', atMs + clockSkewMs),
           ]),
         )
         .execute();
       const row = await db
         .selectFrom('timeline_lanes')
         .selectAll()
-        .where((where) => where.and(of))
+        .where((where) => where.and(primaryKey))
         .executeTakeFirst();
       return row === undefined ? null : toLastState(row);
     },
 
     async saveTasks(cluster, tasks) {
       const beforeMs = await prunedBefore(db);
-      await db.transaction().execute(async (within) => {
+      await db.transaction().execute(async (tx) => {
         const rows = tasks.map((task) => taskRow(cluster, task)).filter(({ at_ms }) => at_ms >= beforeMs);
         rows.sort((a, b) => (a.lane < b.lane ? -1 : 1));
         for (const part of chunks(rows, rowsPerStatement)) {
-          await within
+          await tx
             .insertInto('timeline_events')
             .values(part)
             .onConflict((conflict) =>
@@ -155,7 +155,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .executeTakeFirst();
       // Events with the same timestamp are deleted together, so that the remainder is complete from a given time.
       const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
-      await notePruned(db, untilMs);
+      await recordPruned(db, untilMs);
       for (;;) {
         const removed = await db
           .deleteFrom('timeline_events')
@@ -182,9 +182,9 @@ type StoredStates = Map<string, TimelineLaneRow>;
 async function readStates(
   db: Transaction<StoreSchema>,
   cluster: string,
-  moves: readonly StateChange[],
+  changes: readonly StateChange[],
 ): Promise<StoredStates> {
-  const names = [...new Set(moves.map(({ subject: lane }) => lane))];
+  const names = [...new Set(changes.map(({ subject: lane }) => lane))];
   const known: StoredStates = new Map();
   for (const part of chunks(names, rowsPerStatement)) {
     const rows = await db
@@ -202,16 +202,16 @@ async function readStates(
 async function insertNewStates(
   db: Transaction<StoreSchema>,
   cluster: string,
-  moves: readonly StateChange[],
+  changes: readonly StateChange[],
   known: StoredStates,
 ): Promise<void> {
   const first = new Map<string, StateChange>();
-  for (const move of moves)
-    if (move.isSilent && !known.has(move.subject) && !first.has(move.subject)) first.set(move.subject, move);
+  for (const change of changes)
+    if (change.isSilent && !known.has(change.subject) && !first.has(change.subject)) first.set(change.subject, change);
   for (const part of chunks([...first.values()], rowsPerStatement)) {
     await db
       .insertInto('timeline_lanes')
-      .values(part.map((move) => stateRow(cluster, move, null)))
+      .values(part.map((change) => stateRow(cluster, change, null)))
       .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
       .execute();
     for (const [lane, row] of await readStates(db, cluster, part)) known.set(lane, row);
@@ -222,28 +222,28 @@ async function insertNewStates(
 async function applyChange(
   db: Transaction<StoreSchema>,
   cluster: string,
-  move: StateChange,
+  change: StateChange,
   known: StoredStates,
   nowMs: number,
 ): Promise<NewEvent | null> {
-  for (let tries = 0; tries < maxTries; tries += 1) {
-    const before = known.get(move.subject);
-    const verdict = classifyChange(move, before === undefined ? undefined : toLastState(before), nowMs);
-    if (verdict === 'skip') return null;
-    const row = stateRow(cluster, move, before ?? null);
-    if (await isWritten(db, row, before)) {
-      known.set(move.subject, row);
-      return verdict === 'event' ? eventRow(move, row, before) : null;
+  for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
+    const before = known.get(change.subject);
+    const action = classifyChange(change, before === undefined ? undefined : toLastState(before), nowMs);
+    if (action === 'skip') return null;
+    const row = stateRow(cluster, change, before ?? null);
+    if (await compareAndSet(db, row, before)) {
+      known.set(change.subject, row);
+      return action === 'event' ? eventRow(change, row, before) : null;
     }
-    const fresh = (await readStates(db, cluster, [move])).get(move.subject);
-    if (fresh !== undefined) known.set(move.subject, fresh);
+    const fresh = (await readStates(db, cluster, [change])).get(change.subject);
+    if (fresh !== undefined) known.set(change.subject, fresh);
   }
   throw new Error(
-    `could not update timeline subject ${move.subject} of ${cluster} because of repeated concurrent changes`,
+    `could not update timeline subject ${change.subject} of ${cluster} because of repeated concurrent changes`,
   );
 }
 
-async function isWritten(
+async function compareAndSet(
   db: Transaction<StoreSchema>,
   row: TimelineLaneRow,
   before: TimelineLaneRow | undefined,
@@ -280,7 +280,7 @@ async function prunedBefore(db: Kysely<StoreSchema>): Promise<number> {
   return row?.at_ms ?? 0;
 }
 
-async function notePruned(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
+async function recordPruned(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
   await db
     .insertInto('timeline_lanes')
     .values({ ...pruned, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })
@@ -305,40 +305,40 @@ function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, fi
   ];
 }
 
-function stateRow(cluster: string, move: StateChange, before: TimelineLaneRow | null): TimelineLaneRow {
-  const { subject: lane, state, atMs } = move;
+function stateRow(cluster: string, change: StateChange, before: TimelineLaneRow | null): TimelineLaneRow {
+  const { subject: lane, state, atMs } = change;
   return {
     cluster,
     lane,
     seq: (before?.seq ?? 0) + 1,
     state,
-    node: move.node ?? before?.node ?? null,
+    node: change.node ?? before?.node ?? null,
     at_ms: atMs,
     seen_at_ms: lane === 'reading' && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
   };
 }
 
-function eventRow(move: StateChange, lane: TimelineLaneRow, before: TimelineLaneRow | undefined): NewEvent {
+function eventRow(change: StateChange, lane: TimelineLaneRow, before: TimelineLaneRow | undefined): NewEvent {
   return {
     cluster: lane.cluster,
     lane: lane.lane,
     seq: lane.seq,
-    kind: move.kind,
-    vmid: move.vmid,
-    name: move.name,
-    at_ms: move.atMs,
-    after_ms: move.afterMs,
+    kind: change.kind,
+    vmid: change.vmid,
+    name: change.name,
+    at_ms: change.atMs,
+    after_ms: change.afterMs,
     end_ms: null,
     from_state: before?.state ?? null,
     from_node: before?.node ?? null,
-    to_state: move.state,
-    to_node: move.node,
-    detail: move.detail,
+    to_state: change.state,
+    to_node: change.node,
+    detail: change.detail,
     actor: null,
   };
 }
 
-function taskRow(cluster: string, task: SeenTask): NewEvent {
+function taskRow(cluster: string, task: ClusterTask): NewEvent {
   const event = taskEvent(cluster, task);
   return {
     cluster,

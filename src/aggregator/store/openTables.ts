@@ -11,7 +11,7 @@ import { historyRepository } from './historyRepository.ts';
 import { migrate } from './migrations.ts';
 import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
-import { placeOfUrl } from './postgresPlace.ts';
+import { describePostgresUrl } from './postgresPlace.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
@@ -22,23 +22,23 @@ import { storeMessages } from './storeMessages.ts';
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openTables(
   config: ResolvedStore,
-  { clock: machine, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
+  { clock: systemClock, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
   const dialect = config.kind;
   // Opening the file would create it.
   if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
-    throw noStore(config);
+    throw missingStoreError(config);
   const db =
     config.kind === 'sqlite'
       ? await (await import('./sqliteStore.ts')).openSqlite(config.file)
-      : await (await import('./postgresStore.ts')).openPostgres(config.url, machine, logger);
-  const clock = new StoreClock(machine, dialect === 'postgres' ? () => timeOf(db) : null);
+      : await (await import('./postgresStore.ts')).openPostgres(config.url, systemClock, logger);
+  const clock = new StoreClock(systemClock, dialect === 'postgres' ? () => databaseTime(db) : null);
   try {
     const isNew = !(await hasTables(db));
-    if (isNew && config.mustExist === true) throw noStore(config);
+    if (isNew && config.mustExist === true) throw missingStoreError(config);
     await migrate(db, dialect);
-    if (isNew) logger.warn(storeMessages.logCreated(), { location: placeOf(config) });
-    await clock.renew();
+    if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
+    await clock.sync();
   } catch (error) {
     await db.destroy();
     throw error;
@@ -62,8 +62,8 @@ export async function openTables(
 }
 
 /** Describes the store's location, without user name and password. */
-function placeOf(config: ResolvedStore): string {
-  return config.kind === 'sqlite' ? path.resolve(config.file) : placeOfUrl(config.url);
+function locationOf(config: ResolvedStore): string {
+  return config.kind === 'sqlite' ? path.resolve(config.file) : describePostgresUrl(config.url);
 }
 
 async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
@@ -71,12 +71,12 @@ async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
   return tables.some(({ name }) => name === 'audit');
 }
 
-function noStore(config: ResolvedStore): StoreError {
-  return new StoreError(storeMessages.missing({ location: placeOf(config) }));
+function missingStoreError(config: ResolvedStore): StoreError {
+  return new StoreError(storeMessages.missing({ location: locationOf(config) }));
 }
 
 /** Returns the current time of the PostgreSQL server, in epoch milliseconds. */
-async function timeOf(db: Kysely<StoreSchema>): Promise<number> {
+async function databaseTime(db: Kysely<StoreSchema>): Promise<number> {
   const { rows } = await sql<{ time: number }>`
     select (extract(epoch from clock_timestamp()) * 1000)::double precision as time`.execute(db);
   const [row] = rows;

@@ -6,13 +6,13 @@ import { storeMessages } from './storeMessages.ts';
  * A restarting server can respond on one connection while it closes others, so recovery is logged only after this
  * delay.
  */
-const settledMs = 1_000;
+const recoveryDelayMs = 1_000;
 
 /** Logs once when the database becomes unreachable, and once when it recovers. */
-export class OutageWatch {
+export class OutageLogger {
   readonly #clock: Clock;
   readonly #logger: Logger;
-  #beganMs: number | null = null;
+  #startedMs: number | null = null;
   #lastFailureMs = 0;
 
   constructor(clock: Clock, logger: Logger) {
@@ -20,20 +20,20 @@ export class OutageWatch {
     this.#logger = logger;
   }
 
-  noteFailure(error: unknown): void {
+  recordFailure(error: unknown): void {
     this.#lastFailureMs = this.#clock.monotonicMs();
-    if (this.#beganMs !== null) return;
-    this.#beganMs = this.#lastFailureMs;
+    if (this.#startedMs !== null) return;
+    this.#startedMs = this.#lastFailureMs;
     this.#logger.error(storeMessages.logUnreachable(), {
       cause: error instanceof Error ? error.message : String(error),
     });
   }
 
   /** @param sentAtMs when the successful query was sent, on the monotonic clock. */
-  noteAnswer(sentAtMs: number): void {
-    if (this.#beganMs === null || sentAtMs - this.#lastFailureMs < settledMs) return;
-    const outageS = Math.round((this.#lastFailureMs - this.#beganMs) / 1_000);
-    this.#beganMs = null;
+  recordSuccess(sentAtMs: number): void {
+    if (this.#startedMs === null || sentAtMs - this.#lastFailureMs < recoveryDelayMs) return;
+    const outageS = Math.round((this.#lastFailureMs - this.#startedMs) / 1_000);
+    this.#startedMs = null;
     this.#logger.info(storeMessages.logRecovered(), { outageS });
   }
 }

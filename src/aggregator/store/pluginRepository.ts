@@ -45,8 +45,8 @@ export function pluginRepository(options: {
         updated_at_ms: clock.now(),
         updated_by: by.actor,
       };
-      await audit.change(action, (within) =>
-        within
+      await audit.change(action, (tx) =>
+        tx
           .insertInto('plugin_endpoints')
           .values({ kind, id, ...row })
           .onConflict((conflict) => conflict.columns(['kind', 'id']).doUpdateSet(row))

@@ -3,9 +3,9 @@ import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { StoreSchema } from '../database/schema.ts';
-import { OutageWatch } from './outageWatch.ts';
-import { placeOfUrl } from './postgresPlace.ts';
-import { StoreAway } from './storeAway.ts';
+import { OutageLogger } from './outageWatch.ts';
+import { describePostgresUrl } from './postgresPlace.ts';
+import { StoreUnreachableError } from './storeAway.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -36,45 +36,45 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     query_timeout: statementTimeoutMs + 5_000,
     idle_in_transaction_session_timeout: statementTimeoutMs,
     keepAlive: true,
-    types: { getTypeParser: readNumbers as typeof pg.types.getTypeParser },
+    types: { getTypeParser: typeParserFor as typeof pg.types.getTypeParser },
   });
-  const watch = new OutageWatch(clock, logger);
+  const outages = new OutageLogger(clock, logger);
   // An unhandled connection error would crash the process, and the pool only handles those of idle connections.
-  pool.on('error', (error) => watch.noteFailure(error));
-  pool.on('connect', (client) => client.on('error', (error) => watch.noteFailure(error)));
+  pool.on('error', (error) => outages.recordFailure(error));
+  pool.on('connect', (client) => client.on('error', (error) => outages.recordFailure(error)));
   try {
     const client = await pool.connect();
     client.release();
   } catch (error) {
     await pool.end();
-    throw new StoreError(storeMessages.postgresFailed({ location: placeOfUrl(url), reason: codeOf(error) }));
+    throw new StoreError(storeMessages.postgresFailed({ location: describePostgresUrl(url), reason: codeOf(error) }));
   }
-  return new Kysely<StoreSchema>({ dialect: new PostgresDialect({ pool: watched(pool, watch, clock) }) });
+  return new Kysely<StoreSchema>({ dialect: new PostgresDialect({ pool: withOutageTracking(pool, outages, clock) }) });
 }
 
 /** Wraps the pool so that connection failures are logged and reject with `StoreUnreachableError`. */
-function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool {
-  const noting = async <T>(run: () => Promise<T>): Promise<T> => {
+function withOutageTracking(pool: pg.Pool, outages: OutageLogger, clock: Clock): PostgresPool {
+  const track = async <T>(run: () => Promise<T>): Promise<T> => {
     const sentAtMs = clock.monotonicMs();
     try {
-      const answer = await run();
-      watch.noteAnswer(sentAtMs);
-      return answer;
+      const result = await run();
+      outages.recordSuccess(sentAtMs);
+      return result;
     } catch (error) {
-      if (!isAway(error)) throw error;
-      watch.noteFailure(error);
-      throw new StoreAway(error);
+      if (!isConnectionError(error)) throw error;
+      outages.recordFailure(error);
+      throw new StoreUnreachableError(error);
     }
   };
   return {
     options: pool.options,
     end: () => pool.end(),
     async connect() {
-      const client = await noting(() => pool.connect());
+      const client = await track(() => pool.connect());
       let isBroken = false;
       const query = (text: string, values: readonly unknown[]): Promise<pg.QueryResult> =>
-        noting(() => client.query(text, [...values])).catch((error: unknown) => {
-          isBroken ||= error instanceof StoreAway;
+        track(() => client.query(text, [...values])).catch((error: unknown) => {
+          isBroken ||= error instanceof StoreUnreachableError;
           throw error;
         });
       return {
@@ -87,16 +87,16 @@ function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool 
 }
 
 /** The error codes of a server that is stopping, starting or unreachable (PostgreSQL manual, appendix A). */
-const awayCode = /^(08|57P0)/;
+const unreachableCode = /^(08|57P0)/;
 
 /** An error that did not come from the server is a network error, unless it indicates a bug. */
-function isAway(error: unknown): boolean {
-  if (error instanceof pg.DatabaseError) return awayCode.test(error.code ?? '');
+function isConnectionError(error: unknown): boolean {
+  if (error instanceof pg.DatabaseError) return unreachableCode.test(error.code ?? '');
   return error instanceof Error && !(error instanceof TypeError) && !(error instanceof RangeError);
 }
 
 /** Parses bigint columns as numbers instead of strings. Our timestamps, IDs and counts stay below 2^53. */
-function readNumbers(type: number, format?: 'text' | 'binary'): (value: string) => unknown {
+function typeParserFor(type: number, format?: 'text' | 'binary'): (value: string) => unknown {
   if (type === bigintType && format !== 'binary') return Number;
   return pg.types.getTypeParser(type, format ?? 'text');
 }

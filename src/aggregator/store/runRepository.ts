@@ -7,7 +7,7 @@ import type {
   RunEventRow,
   StoreSchema,
 } from '../database/schema.ts';
-import { isLeaseOver } from './leaseEnd.ts';
+import { isLeaseExpired } from './leaseEnd.ts';
 import { migrationClaims } from './migrationClaims.ts';
 
 /** Stores runs, their items and their events. */
@@ -21,7 +21,7 @@ export type Overall = NonNullable<RunRecord['overall']>;
 export type RunItemRecord = IntentRunItemRow;
 
 /** Identifies a run and the lease under which the caller owns it. */
-export type OwnRun = Pick<RunRecord, 'run_uuid' | 'lease_owner'>;
+export type OwnedRun = Pick<RunRecord, 'run_uuid' | 'lease_owner'>;
 
 export interface RunWithItems {
   readonly run: RunRecord;
@@ -41,21 +41,21 @@ export type RunStore = ReturnType<typeof runRepository>;
 /** Creates the repository for a database. */
 export function runRepository(db: Kysely<StoreSchema>) {
   const withItems = async (rows: readonly IntentRunRow[]): Promise<RunWithItems[]> => {
-    const ofRun = new Map<string, RunItemRecord[]>(rows.map((row) => [row.run_uuid, []]));
+    const itemsByRun = new Map<string, RunItemRecord[]>(rows.map((row) => [row.run_uuid, []]));
     if (rows.length === 0) return [];
     const items = db
       .selectFrom('intent_run_items')
       .selectAll()
-      .where('run_uuid', 'in', [...ofRun.keys()]);
-    for (const item of await items.orderBy('item_index').execute()) ofRun.get(item.run_uuid)?.push(item);
-    return rows.map((run) => ({ run, items: ofRun.get(run.run_uuid) ?? [] }));
+      .where('run_uuid', 'in', [...itemsByRun.keys()]);
+    for (const item of await items.orderBy('item_index').execute()) itemsByRun.get(item.run_uuid)?.push(item);
+    return rows.map((run) => ({ run, items: itemsByRun.get(run.run_uuid) ?? [] }));
   };
-  const changeOwn = async (
-    on: Kysely<StoreSchema>,
-    { run_uuid, lease_owner }: OwnRun,
+  const updateIfOwned = async (
+    tx: Kysely<StoreSchema>,
+    { run_uuid, lease_owner }: OwnedRun,
     patch: Updateable<IntentRunsTable>,
   ): Promise<boolean> => {
-    const { numUpdatedRows } = await on
+    const { numUpdatedRows } = await tx
       .updateTable('intent_runs')
       // This row lock makes other writers of the run wait until the commit.
       .set((eb) => ({ ...patch, version: eb('version', '+', 1) }))
@@ -63,10 +63,10 @@ export function runRepository(db: Kysely<StoreSchema>) {
       .executeTakeFirst();
     return numUpdatedRows === 1n;
   };
-  const addEvent = async (on: Kysely<StoreSchema>, uuid: string, event: RunEvent): Promise<void> => {
-    const of = on.selectFrom('intent_run_events').where('run_uuid', '=', uuid);
-    const seq = of.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq'));
-    await on
+  const addEvent = async (tx: Kysely<StoreSchema>, uuid: string, event: RunEvent): Promise<void> => {
+    const scope = tx.selectFrom('intent_run_events').where('run_uuid', '=', uuid);
+    const seq = scope.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq'));
+    await tx
       .insertInto('intent_run_events')
       .values({ ...event, run_uuid: uuid, seq })
       .execute();
@@ -77,15 +77,15 @@ export function runRepository(db: Kysely<StoreSchema>) {
 
     /** Creates a run with its first event. Returns `false` and writes nothing if the ID already exists. */
     async create(run: RunRecord, items: readonly RunItemRecord[], first: RunEvent): Promise<boolean> {
-      return db.transaction().execute(async (on) => {
-        const { numInsertedOrUpdatedRows } = await on
+      return db.transaction().execute(async (tx) => {
+        const { numInsertedOrUpdatedRows } = await tx
           .insertInto('intent_runs')
           .values(run)
           .onConflict((conflict) => conflict.column('run_uuid').doNothing())
           .executeTakeFirst();
         if (numInsertedOrUpdatedRows !== 1n) return false;
-        for (const item of items) await on.insertInto('intent_run_items').values(item).execute();
-        await addEvent(on, run.run_uuid, first);
+        for (const item of items) await tx.insertInto('intent_run_items').values(item).execute();
+        await addEvent(tx, run.run_uuid, first);
         return true;
       });
     },
@@ -96,17 +96,17 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /** Returns runs newest first, starting after the cursor `before`. */
-    async list(of: {
+    async list(scope: {
       readonly cluster?: string;
       readonly before?: number;
       readonly limit: number;
     }): Promise<RunPage> {
       // Sort by ID, because several runs can start in the same millisecond.
-      let query = db.selectFrom('intent_runs').selectAll().orderBy('id', 'desc').limit(of.limit);
-      if (of.cluster !== undefined) query = query.where('cluster', '=', of.cluster);
-      if (of.before !== undefined) query = query.where('id', '<', of.before);
+      let query = db.selectFrom('intent_runs').selectAll().orderBy('id', 'desc').limit(scope.limit);
+      if (scope.cluster !== undefined) query = query.where('cluster', '=', scope.cluster);
+      if (scope.before !== undefined) query = query.where('id', '<', scope.before);
       const rows = await query.execute();
-      const nextBefore = rows.length < of.limit ? null : (rows.at(-1)?.id ?? null);
+      const nextBefore = rows.length < scope.limit ? null : (rows.at(-1)?.id ?? null);
       return { runs: await withItems(rows), nextBefore };
     },
 
@@ -115,25 +115,25 @@ export function runRepository(db: Kysely<StoreSchema>) {
      * longer owns the run.
      */
     change: (
-      run: OwnRun,
+      run: OwnedRun,
       patch: Updateable<IntentRunsTable>,
       event: RunEvent | null = null,
     ): Promise<boolean> =>
-      db.transaction().execute(async (on) => {
-        const isOwn = await changeOwn(on, run, patch);
-        if (isOwn && event !== null) await addEvent(on, run.run_uuid, event);
-        return isOwn;
+      db.transaction().execute(async (tx) => {
+        const isOwned = await updateIfOwned(tx, run, patch);
+        if (isOwned && event !== null) await addEvent(tx, run.run_uuid, event);
+        return isOwned;
       }),
 
     /**
      * Updates an item and appends its event. Returns `false` if the caller no longer owns the run or the item has
      * ended.
      */
-    async saveItem(run: OwnRun, item: RunItemRecord, event: RunEvent): Promise<boolean> {
+    async saveItem(run: OwnedRun, item: RunItemRecord, event: RunEvent): Promise<boolean> {
       const { run_uuid, item_index } = item;
-      return db.transaction().execute(async (on) => {
-        if (!(await changeOwn(on, run, {}))) return false;
-        const { numUpdatedRows } = await on
+      return db.transaction().execute(async (tx) => {
+        if (!(await updateIfOwned(tx, run, {}))) return false;
+        const { numUpdatedRows } = await tx
           .updateTable('intent_run_items')
           .set(item)
           .where((eb) => eb.and({ run_uuid, item_index }))
@@ -141,11 +141,11 @@ export function runRepository(db: Kysely<StoreSchema>) {
           .where('ended_at_ms', 'is', null)
           .executeTakeFirst();
         if (numUpdatedRows === 1n) {
-          await addEvent(on, run_uuid, event);
+          await addEvent(tx, run_uuid, event);
           return true;
         }
         // This may be the retry of a write whose response was lost.
-        const items = on.selectFrom('intent_run_items').selectAll();
+        const items = tx.selectFrom('intent_run_items').selectAll();
         const written = await items.where((eb) => eb.and({ run_uuid, item_index })).executeTakeFirst();
         return isDeepStrictEqual(written, item);
       });
@@ -173,7 +173,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
         .execute(),
 
     /** Sets the flags that cancel, pause or resume a run. */
-    async note(
+    async setControlFlags(
       uuid: string,
       flags: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused' | 'pause_reason' | 'active_at_ms'>>,
     ): Promise<void> {
@@ -194,17 +194,17 @@ export function runRepository(db: Kysely<StoreSchema>) {
     /** Returns the running runs whose lease has expired. */
     async abandoned(nowMs: number): Promise<string[]> {
       const running = db.selectFrom('intent_runs').select('run_uuid').where('state', '=', 'running');
-      return (await running.where(isLeaseOver(nowMs)).execute()).map(({ run_uuid: uuid }) => uuid);
+      return (await running.where(isLeaseExpired(nowMs)).execute()).map(({ run_uuid: uuid }) => uuid);
     },
 
     /** Takes over a run whose lease has expired. Returns `false` if another process was first. */
-    async takeOver(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
+    async activate(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
       const { numUpdatedRows } = await db
         .updateTable('intent_runs')
         .set({ lease_owner: owner, lease_expires_at_ms: leaseUntilMs })
         .where('run_uuid', '=', uuid)
         .where('state', '=', 'running')
-        .where(isLeaseOver(nowMs))
+        .where(isLeaseExpired(nowMs))
         .executeTakeFirst();
       return numUpdatedRows === 1n;
     },

@@ -5,7 +5,7 @@ import { type IntentSettingsPatch, writesPhrase } from '../../contract/intent/se
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { ChangeRejectedError } from '../audit/refusedChange.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
-import { storedJson } from './storedJson.ts';
+import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** Stores the settings that control write access and approvals. */
@@ -45,8 +45,8 @@ export function settingsRepository(
   audit: AuditJournal,
   forbidsSelfApproval = false,
 ) {
-  const read = async (on: Kysely<StoreSchema>): Promise<Settings> => ({
-    ...(await readSettings(on)),
+  const read = async (tx: Kysely<StoreSchema>): Promise<Settings> => ({
+    ...(await readSettings(tx)),
     ...(forbidsSelfApproval ? { intent_apply_authorization_self_approve_allowed: false } : {}),
   });
   return {
@@ -62,21 +62,21 @@ export function settingsRepository(
       patch: IntentSettingsPatch,
       by: { readonly actor: string; readonly keyId: string | null },
     ): Promise<Settings> {
-      const { netbox_to_proxmox_typed_confirmation: phrase, ...named } = patch;
-      const details = { to: named, was: valuesOf(await readSettings(db), named) };
+      const { netbox_to_proxmox_typed_confirmation: phrase, ...changes } = patch;
+      const details = { to: changes, was: valuesOf(await readSettings(db), changes) };
       const action = { ...by, action: 'settings_change', target: 'settings:intent', details };
-      return audit.change(action, async (on) => {
+      return audit.change(action, async (tx) => {
         // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
         const isWrong = phrase !== undefined && phrase !== '' && phrase !== writesPhrase;
-        if (isWrong || (named.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
+        if (isWrong || (changes.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
           throw new SettingsChangeError(
             'typed_confirmation_missing',
             storeMessages.confirmationMissing({ phrase: writesPhrase }),
           );
-        if (forbidsSelfApproval && named.intent_apply_authorization_self_approve_allowed === true)
+        if (forbidsSelfApproval && changes.intent_apply_authorization_self_approve_allowed === true)
           throw new SettingsChangeError('self_approval_forbidden', storeMessages.selfApprovalForbidden());
-        await write(on, named, { updated_at_ms: clock.now(), updated_by: by.actor });
-        return read(on);
+        await write(tx, changes, { updated_at_ms: clock.now(), updated_by: by.actor });
+        return read(tx);
       });
     },
   };
@@ -85,7 +85,7 @@ export function settingsRepository(
 async function readSettings(db: Kysely<StoreSchema>) {
   const rows = await db.selectFrom('settings').selectAll().execute();
   const { netbox_to_proxmox_typed_confirmation: phrase, ...stored } = storedSchema.parse(
-    Object.fromEntries(rows.map(({ name, value_json }) => [name, storedJson(value_json)])),
+    Object.fromEntries(rows.map(({ name, value_json }) => [name, parseStoredJson(value_json)])),
   );
   const endpoints = await db.selectFrom('endpoint_settings').selectAll().orderBy('cluster').execute();
   const latest = [...rows, ...endpoints].sort((a, b) => b.updated_at_ms - a.updated_at_ms)[0];
@@ -101,13 +101,13 @@ async function readSettings(db: Kysely<StoreSchema>) {
 
 async function write(
   db: Transaction<StoreSchema>,
-  { endpoints, ...named }: IntentSettingsPatch,
+  { endpoints, ...changes }: IntentSettingsPatch,
   stamp: Pick<EndpointSettingRow, 'updated_at_ms' | 'updated_by'>,
 ): Promise<void> {
-  const values: Partial<Stored> = { ...named };
+  const values: Partial<Stored> = { ...changes };
   // The phrase is stored and cleared with the flag, so that neither works alone.
-  if (named.netbox_to_proxmox_enabled !== undefined)
-    values.netbox_to_proxmox_typed_confirmation = named.netbox_to_proxmox_enabled ? writesPhrase : '';
+  if (changes.netbox_to_proxmox_enabled !== undefined)
+    values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? writesPhrase : '';
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
     const change = { value_json: JSON.stringify(value), ...stamp };
@@ -128,11 +128,11 @@ async function write(
 }
 
 /** Returns the current values of the settings in a patch. */
-function valuesOf(settings: Settings, named: IntentSettingsPatch): Readonly<Record<string, unknown>> {
-  const endpoints = (named.endpoints ?? []).map(({ cluster }) => ({
+function valuesOf(settings: Settings, changes: IntentSettingsPatch): Readonly<Record<string, unknown>> {
+  const endpoints = (changes.endpoints ?? []).map(({ cluster }) => ({
     cluster,
     allow_writes: settings.endpoints.some((row) => row.cluster === cluster && row.allow_writes === 1),
   }));
   const all: Readonly<Record<string, unknown>> = { ...settings, endpoints };
-  return Object.fromEntries(Object.keys(named).map((name) => [name, all[name]]));
+  return Object.fromEntries(Object.keys(changes).map((name) => [name, all[name]]));
 }

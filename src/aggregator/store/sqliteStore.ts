@@ -23,7 +23,7 @@ import { storeMessages } from './storeMessages.ts';
 
 /** How long a statement waits for another writing process, and the delay between attempts. */
 const busyTimeoutMs = 10_000;
-const pauseMs = 10;
+const busyRetryMs = 10;
 
 /** SQLITE_BUSY. Extended result codes have it in their lowest byte. */
 const busyCode = 5;
@@ -47,7 +47,7 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
     const opening = new sqlite.DatabaseSync(absolute, { enableForeignKeyConstraints: true });
     database = opening;
     // The file is locked while the first process switches its journal mode or the last one cleans up.
-    await patiently(async () => opening.exec('pragma journal_mode = wal; pragma synchronous = full'));
+    await retryWhileBusy(async () => opening.exec('pragma journal_mode = wal; pragma synchronous = full'));
   } catch (error) {
     database?.close();
     throw new StoreError(
@@ -57,11 +57,11 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
       }),
     );
   }
-  return queriesOn(database);
+  return createQueryBuilder(database);
 }
 
 /** Creates a Kysely instance for an open database. */
-export function queriesOn(database: DatabaseSync): Kysely<StoreSchema> {
+export function createQueryBuilder(database: DatabaseSync): Kysely<StoreSchema> {
   return new Kysely<StoreSchema>({ dialect: new BuiltInSqliteDialect({ database: adapt(database) }) });
 }
 
@@ -110,15 +110,15 @@ function adapt(database: DatabaseSync): SqliteDatabase {
 }
 
 function adaptStatement(statement: StatementSync): SqliteStatement {
-  type Parameters = Parameters_<StatementSync['all']>;
-  const namesNow = (): string[] => statement.columns().map(({ name }) => name);
-  let names = namesNow();
+  type Parameters = ArgumentsOf<StatementSync['all']>;
+  const columnNames = (): string[] => statement.columns().map(({ name }) => name);
+  let names = columnNames();
   // The built-in row objects have no prototype and are slow to read, so rows are built from arrays.
   statement.setReturnArrays(true);
   const toRow = (reported: unknown): Record<string, unknown> => {
     const values = reported as readonly unknown[];
     // A column may have been added since the statement was prepared.
-    if (values.length !== names.length) names = namesNow();
+    if (values.length !== names.length) names = columnNames();
     const row: Record<string, unknown> = {};
     names.forEach((name, index) => {
       row[name] = values[index];
@@ -135,7 +135,7 @@ function adaptStatement(statement: StatementSync): SqliteStatement {
   };
 }
 
-type Parameters_<F> = F extends (...rest: infer Rest) => unknown ? Rest : never;
+type ArgumentsOf<F> = F extends (...rest: infer Rest) => unknown ? Rest : never;
 
 /**
  * The SQLite dialect with two changes. Transactions take the write lock immediately, because upgrading a read lock
@@ -160,7 +160,7 @@ class BuiltInSqliteDialect extends SqliteDialect implements Dialect {
 
 class ImmediateDriver extends SqliteDriver {
   override async acquireConnection(): Promise<DatabaseConnection> {
-    return new PatientConnection(await super.acquireConnection());
+    return new RetryingConnection(await super.acquireConnection());
   }
 
   override async beginTransaction(connection: DatabaseConnection): Promise<void> {
@@ -172,7 +172,7 @@ class ImmediateDriver extends SqliteDriver {
  * Retries asynchronously while the database is locked. SQLite's own busy timeout would block the event loop,
  * including a lock holder in the same process.
  */
-class PatientConnection implements DatabaseConnection {
+class RetryingConnection implements DatabaseConnection {
   readonly #connection: DatabaseConnection;
 
   constructor(connection: DatabaseConnection) {
@@ -180,7 +180,7 @@ class PatientConnection implements DatabaseConnection {
   }
 
   executeQuery<Row>(query: CompiledQuery): Promise<QueryResult<Row>> {
-    return patiently(() => this.#connection.executeQuery<Row>(query));
+    return retryWhileBusy(() => this.#connection.executeQuery<Row>(query));
   }
 
   streamQuery<Row>(query: CompiledQuery, chunkSize: number): AsyncIterableIterator<QueryResult<Row>> {
@@ -188,7 +188,7 @@ class PatientConnection implements DatabaseConnection {
   }
 }
 
-async function patiently<T>(run: () => Promise<T>): Promise<T> {
+async function retryWhileBusy<T>(run: () => Promise<T>): Promise<T> {
   const startedMs = performance.now();
   for (;;) {
     try {
@@ -196,7 +196,7 @@ async function patiently<T>(run: () => Promise<T>): Promise<T> {
     } catch (error) {
       if (!isBusy(error) || performance.now() - startedMs >= busyTimeoutMs) throw error;
     }
-    await sleep(pauseMs);
+    await sleep(busyRetryMs);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Logger } from '../../base/logger.ts';
 
 /** The database server is not responding or has closed the connection, for example during a restart or network outage. */
-export class StoreAway extends Error {
+export class StoreUnreachableError extends Error {
   constructor(cause: unknown) {
     super(`the database is unreachable (${cause instanceof Error ? cause.message : 'unknown error'})`, {
       cause,
@@ -11,8 +11,8 @@ export class StoreAway extends Error {
 }
 
 /** Whether an error or one of its causes is an unreachable database. */
-export function isStoreAway(error: unknown): boolean {
-  for (let at = error; at instanceof Error; at = at.cause) if (at instanceof StoreAway) return true;
+export function isStoreUnreachable(error: unknown): boolean {
+  for (let at = error; at instanceof Error; at = at.cause) if (at instanceof StoreUnreachableError) return true;
   return false;
 }
 
@@ -20,11 +20,11 @@ export function isStoreAway(error: unknown): boolean {
  * Wraps a logger so that messages about an unreachable database are logged at debug level. The connection pool
  * already logs each outage once.
  */
-export function withoutStoreOutages(logger: Logger): Logger {
+export function demoteStoreOutageLogs(logger: Logger): Logger {
   const lowered =
     (level: 'info' | 'warn' | 'error'): Logger['info'] =>
     (message, data) =>
-      logger[data !== undefined && Object.values(data).some(isStoreAway) ? 'debug' : level](message, data);
+      logger[data !== undefined && Object.values(data).some(isStoreUnreachable) ? 'debug' : level](message, data);
   return {
     trace: (message, data) => logger.trace(message, data),
     debug: (message, data) => logger.debug(message, data),

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
 /** A slower response is too imprecise to synchronize with. */
-const slowMs = 2_000;
+const maxRoundTripMs = 2_000;
 
 /**
  * A clock that follows the database server. Leases, plans and keys expire at times that one process writes and
@@ -10,35 +10,35 @@ const slowMs = 2_000;
  * monotonically. With SQLite, which is local to one machine, it is the system clock.
  */
 export class StoreClock implements Clock {
-  readonly #machine: Clock;
+  readonly #systemClock: Clock;
   readonly #readDatabaseTime: (() => Promise<number>) | null;
-  #seen: { readonly timeMs: number; readonly atMs: number } | null = null;
+  #lastSync: { readonly timeMs: number; readonly atMs: number } | null = null;
 
   /** @param readDatabaseTime returns the database's time in epoch milliseconds. `null` for SQLite. */
-  constructor(machine: Clock, readDatabaseTime: (() => Promise<number>) | null) {
-    this.#machine = machine;
+  constructor(systemClock: Clock, readDatabaseTime: (() => Promise<number>) | null) {
+    this.#systemClock = systemClock;
     this.#readDatabaseTime = readDatabaseTime;
   }
 
   now(): number {
-    if (this.#seen === null) return this.#machine.now();
-    return Math.round(this.#seen.timeMs + this.#machine.monotonicMs() - this.#seen.atMs);
+    if (this.#lastSync === null) return this.#systemClock.now();
+    return Math.round(this.#lastSync.timeMs + this.#systemClock.monotonicMs() - this.#lastSync.atMs);
   }
 
   monotonicMs(): number {
-    return this.#machine.monotonicMs();
+    return this.#systemClock.monotonicMs();
   }
 
   setTimeout(callback: () => void, delayMs: number): Disposable {
-    return this.#machine.setTimeout(callback, delayMs);
+    return this.#systemClock.setTimeout(callback, delayMs);
   }
 
   /** Synchronizes with the database. If that fails, it rejects and the clock keeps running. */
-  async renew(): Promise<void> {
+  async sync(): Promise<void> {
     if (this.#readDatabaseTime === null) return;
-    const sentAtMs = this.#machine.monotonicMs();
+    const sentAtMs = this.#systemClock.monotonicMs();
     const timeMs = await this.#readDatabaseTime();
-    const tookMs = this.#machine.monotonicMs() - sentAtMs;
-    if (this.#seen === null || tookMs <= slowMs) this.#seen = { timeMs, atMs: sentAtMs + tookMs / 2 };
+    const roundTripMs = this.#systemClock.monotonicMs() - sentAtMs;
+    if (this.#lastSync === null || roundTripMs <= maxRoundTripMs) this.#lastSync = { timeMs, atMs: sentAtMs + roundTripMs / 2 };
   }
 }

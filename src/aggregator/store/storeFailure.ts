@@ -1,4 +1,4 @@
-import { isStoreAway } from './storeAway.ts';
+import { isStoreUnreachable } from './storeAway.ts';
 
 /**
  * PostgreSQL error classes: insufficient resources, operator intervention, system error, read-only, authorization and
@@ -8,7 +8,7 @@ const postgresClass = /^(53|57|58|25006|28|3D)/;
 
 /** Whether an error is a failure of the store rather than a bug in the aggregator. */
 export function isStoreFailure(error: unknown): boolean {
-  if (isStoreAway(error)) return true;
+  if (isStoreUnreachable(error)) return true;
   if (!(error instanceof Error)) return false;
   if ('errcode' in error) return true;
   return 'code' in error && typeof error.code === 'string' && postgresClass.test(error.code);

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { StoreState } from '../../contract/routes.ts';
-import { withLimit } from '../collect/withLimit.ts';
+import { waitWithTimeout } from '../collect/withLimit.ts';
 import type { Store } from './store.ts';
-import { isStoreAway } from './storeAway.ts';
+import { isStoreUnreachable } from './storeAway.ts';
 
 /** `/health` requires no key, so callers must not be able to cause more than one write in this time. */
 const maxAgeMs = 5_000;
@@ -28,8 +28,8 @@ export class StoreHealth {
   }
 
   /** Records that a request failed because of the store. The state stays unhealthy until a probe succeeds. */
-  noteFailure(error: unknown): void {
-    this.#state = isStoreAway(error) ? 'unreachable' : 'unwritable';
+  recordFailure(error: unknown): void {
+    this.#state = isStoreUnreachable(error) ? 'unreachable' : 'unwritable';
   }
 
   /** Returns the state of the store as of the last five seconds. Never rejects. */
@@ -39,7 +39,7 @@ export class StoreHealth {
         this.#checkedAtMs = this.#clock.monotonicMs();
         this.#probing = null;
       });
-    if (this.#probing !== null) await withLimit(this.#probing, this.#clock, timeoutMs);
+    if (this.#probing !== null) await waitWithTimeout(this.#probing, this.#clock, timeoutMs);
     return this.#probing === null ? this.#state : 'unreachable';
   }
 
@@ -49,7 +49,7 @@ export class StoreHealth {
       await this.#write(smallProbeBytes);
       this.#state = 'ok';
     } catch (error) {
-      this.noteFailure(error);
+      this.recordFailure(error);
     }
   }
 

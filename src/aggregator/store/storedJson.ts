@@ -1,5 +1,5 @@
 /** Parses a JSON column. Returns `undefined` if it is null or malformed. */
-export function storedJson(text: string | null): unknown {
+export function parseStoredJson(text: string | null): unknown {
   try {
     return text === null ? undefined : JSON.parse(text);
   } catch {

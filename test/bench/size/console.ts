@@ -45,6 +45,6 @@ const look = setInterval(() => {
   if (guests < Number(selected)) return;
   clearInterval(look);
   process.stdout.write(
-    `${JSON.stringify({ ready: true, beganAtMs, guests, tookMs: performance.now() - startedMs })}\n`,
+    `${JSON.stringify({ ready: true, beganAtMs, guests, durationMs: performance.now() - startedMs })}\n`,
   );
 }, 50);

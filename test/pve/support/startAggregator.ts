@@ -91,7 +91,7 @@ export const launchAccelerated: Launcher = async (config) => {
     logger: nullLogger,
     random: Math.random,
     allowedHosts: loopbackHosts,
-    taskPauseMs: 30,
+    taskPollIntervalMs: 30,
   });
   return { url: await opened.app.listen({ host: '127.0.0.1', port: 0 }), stop: () => opened.dispose() };
 };

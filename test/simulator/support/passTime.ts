@@ -5,7 +5,7 @@ export async function passTime<T>(
   clock: FakeClock,
   under: Promise<T>,
   stepMs = 100,
-): Promise<{ readonly result: T; readonly tookMs: number }> {
+): Promise<{ readonly result: T; readonly durationMs: number }> {
   const startedMs = clock.monotonicMs();
   let isOver = false;
   const end = (): void => {
@@ -14,5 +14,5 @@ export async function passTime<T>(
   under.then(end, end);
   // Real sockets need turns of the loop in which no time passes.
   for (let turn = 1; !isOver; turn += 1) await clock.advance(turn % 20 === 0 ? stepMs : 0);
-  return { result: await under, tookMs: clock.monotonicMs() - startedMs };
+  return { result: await under, durationMs: clock.monotonicMs() - startedMs };
 }

@@ -10,7 +10,7 @@ import { startPostgres } from '../../support/postgresServer.ts';
 /** Runs store tests on both SQLite and PostgreSQL. */
 
 /** Creates store locations on one engine. */
-export interface Places {
+export interface StoreLocations {
   /** Returns a new, empty location. */
   next(): Promise<ResolvedStore>;
   stop(): Promise<void>;
@@ -21,12 +21,12 @@ export interface Stores {
   readonly engine: string;
   readonly clock: FakeClock;
   next(): Promise<ResolvedStore>;
-  open(place: ResolvedStore, secrets?: readonly string[]): Promise<Store>;
+  open(location: ResolvedStore, secrets?: readonly string[]): Promise<Store>;
   /** Opens a store at a new location. */
   fresh(secrets?: readonly string[]): Promise<Store>;
 }
 
-const engines: Readonly<Record<string, () => Promise<Places>>> = {
+const engines: Readonly<Record<string, () => Promise<StoreLocations>>> = {
   SQLite: async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-store-'));
     let count = 0;
@@ -48,13 +48,13 @@ const engines: Readonly<Record<string, () => Promise<Places>>> = {
 export function describeOnEngines(title: string, define: (stores: Stores) => void): void {
   for (const [engine, start] of Object.entries(engines)) {
     describe(`${title} on ${engine}`, () => {
-      let places: Places;
+      let locations: StoreLocations;
       let clock = new FakeClock();
       const opened: Store[] = [];
       before(async () => {
-        places = await start();
+        locations = await start();
       });
-      after(() => places.stop());
+      after(() => locations.stop());
       beforeEach(() => {
         clock = new FakeClock();
       });
@@ -66,13 +66,13 @@ export function describeOnEngines(title: string, define: (stores: Stores) => voi
         get clock() {
           return clock;
         },
-        next: () => places.next(),
-        async open(place, secrets = []) {
-          const store = await openStore(place, { clock, logger: nullLogger, secrets });
+        next: () => locations.next(),
+        async open(location, secrets = []) {
+          const store = await openStore(location, { clock, logger: nullLogger, secrets });
           opened.push(store);
           return store;
         },
-        fresh: async (secrets) => stores.open(await places.next(), secrets),
+        fresh: async (secrets) => stores.open(await locations.next(), secrets),
       };
       define(stores);
     });

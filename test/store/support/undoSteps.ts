@@ -3,7 +3,7 @@ import type { Store } from '../../../src/aggregator/store/store.ts';
 import { notContinued } from './notContinued.ts';
 
 /** Reverts a store's schema to its state before a migration. */
-export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<void> {
+export async function undoMigrations({ db }: Store, from: '004' | '006'): Promise<void> {
   for (const table of [
     'audit_open',
     'plugin_endpoints',

@@ -14,12 +14,12 @@ import { messagePattern } from '../../support/messagePattern.ts';
 const token = 'root@pam!console=11111111-2222-3333-4444-555555555555';
 const key = 'a-key-of-at-least-thirty-two-characters';
 
-function findingsOf(work: () => unknown): readonly string[] {
+function problemsOf(work: () => unknown): readonly string[] {
   try {
     work();
   } catch (error) {
     assert.ok(error instanceof ConfigError, String(error));
-    return error.findings;
+    return error.problems;
   }
   return assert.fail('was accepted');
 }
@@ -89,10 +89,10 @@ apiKeys:
       ],
       ['clusters: []\nclusters: []', `${duplicate} ${configFileMessages.duplicateKey()}`],
     ];
-    for (const [text, message] of cases) assert.equal(findingsOf(() => parseConfigText(text))[0], message);
+    for (const [text, message] of cases) assert.equal(problemsOf(() => parseConfigText(text))[0], message);
     const latin = Buffer.from('clusters: []\nstore: { sqlite: /srv/bücher.db }', 'latin1');
     assert.match(
-      findingsOf(() => parseConfigText(decodeConfig(latin)))[0] ?? '',
+      problemsOf(() => parseConfigText(decodeConfig(latin)))[0] ?? '',
       messagePattern(configFileMessages.notUtf8, { path: 'store.sqlite' }),
     );
   });
@@ -170,7 +170,7 @@ apiKeys:
     const own = resolveConfig(parseConfig({ clusters: [], store: { sqlite: './a.db' } }), {});
     assert.deepEqual(own.store, { kind: 'sqlite', file: './a.db' });
     assert.deepEqual(
-      findingsOf(() => parseConfig({ clusters: [], store: { sqlite: './a.db', postgres: url } })),
+      problemsOf(() => parseConfig({ clusters: [], store: { sqlite: './a.db', postgres: url } })),
       [`store: ${configSchemaMessages.oneStore()}`],
     );
   });
@@ -180,16 +180,16 @@ apiKeys:
       clusters: [{ name: 'lab', endpoints: [{ url: 'https://a', tokenEnv: 'BAD_TOKEN' }] }],
       apiKeys: [{ keyEnv: 'SHORT_KEY' }, { keyEnv: 'EMPTY_KEY' }],
     });
-    const findings = findingsOf(() =>
+    const problems = problemsOf(() =>
       resolveConfig(config, { BAD_TOKEN: 'hunter2', SHORT_KEY: 'hunter2', EMPTY_KEY: '' }),
     );
-    assert.deepEqual(findings, [
+    assert.deepEqual(problems, [
       configFileMessages.variableNotToken({ path: 'clusters[0].endpoints[0].tokenEnv', name: 'BAD_TOKEN' }),
       configFileMessages.variableTooShort({ path: 'apiKeys[0].keyEnv', name: 'SHORT_KEY' }),
       configFileMessages.variableEmpty({ path: 'apiKeys[1].keyEnv', name: 'EMPTY_KEY' }),
     ]);
     assert.deepEqual(
-      findingsOf(() => resolveConfig(parseConfigText(yaml), {})),
+      problemsOf(() => resolveConfig(parseConfigText(yaml), {})),
       [
         configFileMessages.variableNotSet({ path: 'clusters[0].endpoints[0].tokenEnv', name: 'LAB_TOKEN' }),
         configFileMessages.variableNotSet({
@@ -201,7 +201,7 @@ apiKeys:
     );
   });
 
-  const misfits: [string, unknown, RegExp][] = [
+  const invalidCases: [string, unknown, RegExp][] = [
     [
       'an unknown key of an endpoint',
       withEndpoint({ url: 'https://b', token, verifyTsl: true }),
@@ -266,12 +266,12 @@ apiKeys:
       schemaProblem('clusters[1].name', configSchemaMessages.duplicateCluster({ index: 0 })),
     ],
   ];
-  for (const [what, value, finding] of misfits) {
+  for (const [what, value, pattern] of invalidCases) {
     it(`rejects ${what} with its path`, () => {
-      const findings = findingsOf(() => parseConfig(value));
+      const problems = problemsOf(() => parseConfig(value));
       assert.ok(
-        findings.some((line) => finding.test(line)),
-        findings.join(' | '),
+        problems.some((line) => pattern.test(line)),
+        problems.join(' | '),
       );
     });
   }
@@ -283,7 +283,7 @@ apiKeys:
       { clusters: [], apiKeys: [{ key: secret }], pollIntervalMs: secret },
     ]) {
       assert.ok(
-        !findingsOf(() => parseConfig(value))
+        !problemsOf(() => parseConfig(value))
           .join('\n')
           .includes(secret),
       );
@@ -297,12 +297,12 @@ apiKeys:
       '{"token": "hunter2" "x"}',
       '"hunter2" x',
     ]) {
-      const findings = findingsOf(() => parseConfigText(text));
+      const problems = problemsOf(() => parseConfigText(text));
       assert.match(
-        findings[0] ?? '',
+        problems[0] ?? '',
         messagePattern(configFileMessages.syntaxError, { line: /\d+/, column: /\d+/, code: /[A-Z_]+/ }),
       );
-      assert.ok(!findings.join('\n').includes('hunter2'));
+      assert.ok(!problems.join('\n').includes('hunter2'));
     }
   });
 
@@ -312,7 +312,7 @@ apiKeys:
       lines.push(`${name}: &${name} [${Array.from({ length: 10 }, () => `*${before}`).join(', ')}]`);
     }
     assert.deepEqual(
-      findingsOf(() => parseConfigText(lines.join('\n'))),
+      problemsOf(() => parseConfigText(lines.join('\n'))),
       [configFileMessages.unresolvedAliases()],
     );
   });

@@ -19,14 +19,14 @@ const card = (address: string) => ({
   'ip-addresses': [{ 'ip-address': address, prefix: 24 }],
 });
 
-async function factsOf(answers: Readonly<Record<string, unknown>>, guest: Partial<Guest> = {}) {
+async function factsOf(responses: Readonly<Record<string, unknown>>, guest: Partial<Guest> = {}) {
   const clock = new FakeClock();
   const requested: string[] = [];
   const get = async (path: string): Promise<unknown> => {
     requested.push(path);
-    const answer = answers[path] ?? failure('httpError', `no ${path}`, 500);
-    if (answer instanceof Error) throw answer;
-    return answer;
+    const response = responses[path] ?? failure('httpError', `no ${path}`, 500);
+    if (response instanceof Error) throw response;
+    return response;
   };
   const records = {
     ...emptyRecords(),
@@ -53,7 +53,7 @@ describe('guest facts', () => {
     size: 5,
     format: 'zst',
   });
-  const answers = {
+  const responses = {
     [`${base}/config?current=1`]: { digest: 'x', net0: nic, agent: '1' },
     [`${base}/agent/network-get-interfaces`]: { result: [card('10.0.0.5')] },
     [`${base}/agent/get-host-name`]: { result: { 'host-name': 'db' } },
@@ -74,7 +74,7 @@ describe('guest facts', () => {
   };
 
   it('include addresses, guest agent data, backups and replication', async () => {
-    const { facts } = await factsOf(answers);
+    const { facts } = await factsOf(responses);
     assert.deepEqual(facts.nics, [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['10.0.0.5/24'] }]);
     assert.deepEqual([facts.agent, facts.hostName, facts.osName], ['answering', 'db', 'Debian GNU/Linux 13']);
     assert.deepEqual(facts.backups, [
@@ -95,7 +95,7 @@ describe('guest facts', () => {
 
   it('distinguish an unresponsive agent from a forbidden, disabled or stopped one', async () => {
     const agent = async (change: object, guest = {}) =>
-      (await factsOf({ ...answers, ...change }, guest)).facts.agent;
+      (await factsOf({ ...responses, ...change }, guest)).facts.agent;
     const interfaces = `${base}/agent/network-get-interfaces`;
     assert.equal(
       await agent({ [interfaces]: failure('httpError', 'QEMU guest agent is not running', 500) }),
@@ -116,7 +116,7 @@ describe('guest facts', () => {
 
   it('mark backups as incomplete if some may be hidden, and fail independently', async () => {
     const { facts } = await factsOf({
-      ...answers,
+      ...responses,
       '/access/permissions': {},
       [`${base}/config?current=1`]: undefined,
     });
@@ -128,14 +128,14 @@ describe('guest facts', () => {
   });
 
   it("report an error while the guest's node is unknown", async () => {
-    const { facts, asked: requested } = await factsOf(answers, { node: null });
+    const { facts, asked: requested } = await factsOf(responses, { node: null });
     assert.match(facts.insideError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.match(facts.replicationError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.ok(requested.every((path) => !path.includes('/nodes//')));
   });
 
   it('are not requested from an offline node', async () => {
-    const { facts, asked: requested } = await factsOf(answers, { node: 'pve2' });
+    const { facts, asked: requested } = await factsOf(responses, { node: 'pve2' });
     assert.deepEqual(
       [facts.insideError?.message, facts.replicationError?.message],
       Array(2).fill(collectMessages.nodeOffline({ node: 'pve2' })),

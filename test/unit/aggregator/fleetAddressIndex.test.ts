@@ -75,10 +75,10 @@ describe('guest search by address', () => {
     const { clock, calls, books: fleetIndex } = open(300);
     const waits = { short: false, long: false };
     const clusterIndex = fleetIndex.open('prod');
-    void clusterIndex?.caughtUp(1_000).then(() => {
+    void clusterIndex?.waitUntilIdle(1_000).then(() => {
       waits.short = true;
     });
-    void clusterIndex?.caughtUp(10_000).then(() => {
+    void clusterIndex?.waitUntilIdle(10_000).then(() => {
       waits.long = true;
     });
     await clock.advance(1_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { meaningOf } from '../../../src/aggregator/collect/failureMeaning.ts';
+import { classifyFailure } from '../../../src/aggregator/collect/failureMeaning.ts';
 import { joinConsole, readOffer } from '../../../src/pve/pveConsole.ts';
 import { pveMessages } from '../../../src/pve/pveMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -21,6 +21,6 @@ describe('a rejected console ticket', () => {
     }).catch((error: unknown) => error);
     server.close();
     assert.match(String(failure), messagePattern(pveMessages.consoleTicketRejected));
-    assert.equal(meaningOf(failure, path), 'works');
+    assert.equal(classifyFailure(failure, path), 'works');
   });
 });

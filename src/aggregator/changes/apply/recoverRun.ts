@@ -47,11 +47,11 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   if (run === undefined) return;
   const cluster = options.clusterOf(run.cluster);
   const work = cluster === null ? null : options.continuationOf(run, cluster);
-  if (work !== null) return options.runs.takeOver(uuid, { ...work, recoverItem: endOrRequeue(run, options) });
+  if (work !== null) return options.runs.activate(uuid, { ...work, recoverItem: endOrRequeue(run, options) });
   // Another aggregator may have the cluster, or this one may get it once it has started completely.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
   const end: DoItem = (item, control) => endInterrupted(item, run, control, options);
-  return options.runs.takeOver(uuid, { recoverItem: end, doItem: end });
+  return options.runs.activate(uuid, { recoverItem: end, doItem: end });
 }
 
 function endOrRequeue(run: RunRecord, options: RecoverRunOptions): DoItem {

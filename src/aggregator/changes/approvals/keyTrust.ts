@@ -1,5 +1,5 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
-import { isSameActor, personOf } from '../../actorNames.ts';
+import { isSameActor, normalizeActorName } from '../../actorNames.ts';
 import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { IntentSettings } from '../intentSettings.ts';
@@ -18,7 +18,7 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
   if (!actor.has('netbox_plugin')) return false;
   if (trustedNetBoxActors !== undefined)
     return trustedNetBoxActors.some((name) => isSameActor(name, actor.actor));
-  return personOf(actor.actor).includes('netbox') && !personalPermissions.some((one) => actor.has(one));
+  return normalizeActorName(actor.actor).includes('netbox') && !personalPermissions.some((one) => actor.has(one));
 }
 
 /**

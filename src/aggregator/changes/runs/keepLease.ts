@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { OwnRun, RunStore } from '../../store/runRepository.ts';
+import type { OwnedRun, RunStore } from '../../store/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Renews the lease by which a process owns a run. */
@@ -21,7 +21,7 @@ export interface LeaseOptions {
 
 /** Extends the lease of a run, and pauses the run if it was interrupted for too long. Returns `false` when another process owns it. */
 export async function renewLease(
-  run: OwnRun,
+  run: OwnedRun,
   { runs, clock }: Omit<LeaseOptions, 'logger'>,
 ): Promise<boolean> {
   const nowMs = clock.now();
@@ -34,7 +34,7 @@ export async function renewLease(
 }
 
 /** Renews the lease of a run periodically until disposed. */
-export function keepLease(run: OwnRun, { runs, clock, logger }: LeaseOptions): Disposable {
+export function keepLease(run: OwnedRun, { runs, clock, logger }: LeaseOptions): Disposable {
   let isOver = false;
   const loop = async (): Promise<void> => {
     for (;;) {

@@ -126,11 +126,11 @@ export class RunEngine {
   /**
    * Takes over a run whose lease has ended, unless another process is faster. Resolves when this process stops working on it.
    */
-  async takeOver(uuid: string, work: RunWork): Promise<void> {
+  async activate(uuid: string, work: RunWork): Promise<void> {
     const { store, clock, owner } = this.#options;
     if (this.#running.has(uuid)) return;
     const own = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
-    if (!(await store.runs.takeOver(uuid, own.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    if (!(await store.runs.activate(uuid, own.lease_owner, clock.now(), clock.now() + leaseMs))) return;
     await renewLease(own, { runs: store.runs, clock });
     const found = await store.runs.find(uuid);
     if (found?.run.lease_owner === own.lease_owner) await this.#start(found, work);
@@ -164,20 +164,20 @@ export class RunEngine {
   /** Cancels the items that have not started. This works without write access, because it only prevents changes. */
   cancel(uuid: string, actor: IntentActor): Promise<RunWithItems> {
     return this.#change(uuid, actor, 'cancel', () =>
-      this.#options.store.runs.note(uuid, { cancel_requested: 1 }),
+      this.#options.store.runs.setControlFlags(uuid, { cancel_requested: 1 }),
     );
   }
 
   /** Starts no further items until {@link resume}. Items in progress run to completion. */
   pause(uuid: string, actor: IntentActor): Promise<RunWithItems> {
-    return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.note(uuid, { is_paused: 1 }));
+    return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.setControlFlags(uuid, { is_paused: 1 }));
   }
 
   /** Continues a run that a user or the aggregator paused. */
   resume(uuid: string, actor: IntentActor): Promise<RunWithItems> {
     const { store, clock } = this.#options;
     return this.#change(uuid, actor, 'resume', () =>
-      store.runs.note(uuid, { is_paused: 0, pause_reason: null, active_at_ms: clock.now() }),
+      store.runs.setControlFlags(uuid, { is_paused: 0, pause_reason: null, active_at_ms: clock.now() }),
     );
   }
 

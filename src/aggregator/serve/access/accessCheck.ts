@@ -37,10 +37,10 @@ export class AccessCheck {
    * @param address the client's address. IPv6 clients are grouped by their /64.
    * @param isWrite whether the request changes something, in which case revocation is checked in the store.
    */
-  async check(address: string, presented: string | undefined, isChange: boolean): Promise<KeyIdentity> {
+  async check(address: string, presented: string | undefined, isWrite: boolean): Promise<KeyIdentity> {
     const client = clientGroup(address);
     const key = presented === undefined || presented === '' ? null : presented;
-    const identity = key === null ? null : await this.#keys.verify(key, isChange);
+    const identity = key === null ? null : await this.#keys.verify(key, isWrite);
     const waitS = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
     if (waitS !== null) {
       throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitS} s.`, {

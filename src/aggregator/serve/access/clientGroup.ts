@@ -24,14 +24,14 @@ export function clientGroup(address: string): string {
 /** Returns the eight groups of a valid IPv6 address. */
 function groupsOf(address: string): number[] {
   const [head = '', tail] = address.split('::');
-  const start = numbersOf(head);
+  const start = parseGroups(head);
   if (tail === undefined) return start;
-  const end = numbersOf(tail);
+  const end = parseGroups(tail);
   return [...start, ...Array.from({ length: 8 - start.length - end.length }, () => 0), ...end];
 }
 
 /** Parses hexadecimal groups. The last two may be written as a dotted IPv4 address. */
-function numbersOf(part: string): number[] {
+function parseGroups(part: string): number[] {
   if (part === '') return [];
   return part.split(':').flatMap((group) => {
     if (!group.includes('.')) return [Number.parseInt(group, 16)];

@@ -26,12 +26,12 @@ export class RateLimit {
     if (!isFull) times.push(now);
     this.#times.delete(address);
     this.#times.set(address, times);
-    if (this.#times.size > maxAddresses) this.#forgetOldest();
+    if (this.#times.size > maxAddresses) this.#evictOldest();
     if (!isFull || oldest === undefined) return null;
     return Math.max(1, Math.ceil((oldest + windowMs - now) / 1000));
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const first = this.#times.keys().next();
     if (first.done !== true) this.#times.delete(first.value);
   }

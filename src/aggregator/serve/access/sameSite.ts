@@ -27,16 +27,16 @@ export function siteNamesOf(
   host: string,
   isLoopback: boolean,
   publicUrl: string | null,
-  others: readonly string[],
+  extraHosts: readonly string[],
 ): SiteNames {
   const url = publicUrl === null ? null : new URL(publicUrl);
-  const named = [...(url === null ? [] : [url.hostname]), ...others];
+  const named = [...(url === null ? [] : [url.hostname]), ...extraHosts];
   const hosts = isLoopback || named.length > 0 ? [...loopbackHosts, host, ...named] : null;
-  return { hosts: hosts?.map(inHostHeader) ?? null, publicOrigin: url?.origin ?? null };
+  return { hosts: hosts?.map(toHostHeader) ?? null, publicOrigin: url?.origin ?? null };
 }
 
 /** Formats a host as in the Host header, with IPv6 addresses in brackets. */
-function inHostHeader(host: string): string {
+function toHostHeader(host: string): string {
   return isIPv6(host) ? new URL(`http://[${host.replace(/%.*$/, '')}]`).hostname : host.toLowerCase();
 }
 
@@ -50,8 +50,8 @@ export function rejectCrossSiteRequests(headers: IncomingHttpHeaders, names: Sit
   if (host !== undefined && names.hosts !== null && !names.hosts.includes(withoutPort(host))) {
     throw ReplyError.detail(403, apiErrorMessages.hostNotAllowed());
   }
-  const own = [`http://${host}`, `https://${host}`, names.publicOrigin];
-  if (origin !== undefined && !own.includes(origin)) {
+  const allowedOrigins = [`http://${host}`, `https://${host}`, names.publicOrigin];
+  if (origin !== undefined && !allowedOrigins.includes(origin)) {
     throw ReplyError.detail(403, apiErrorMessages.crossOrigin());
   }
 }

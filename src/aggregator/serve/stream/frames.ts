@@ -4,7 +4,7 @@ import {
   type FleetStreamEvents,
   formatEventId,
 } from '../../../contract/stream.ts';
-import { snapshotText } from '../snapshotText.ts';
+import { serializeSnapshot } from '../snapshotText.ts';
 
 /** Encodes the server-sent events of the fleet stream. */
 
@@ -20,7 +20,7 @@ export function eventFrame<Name extends FleetStreamEventName>(
 /** Yields the `snapshot` event in chunks. Nothing else may be written between them. */
 export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void> {
   yield Buffer.from(eventHead('snapshot', snapshot));
-  for (const text of snapshotText(snapshot)) yield Buffer.from(text);
+  for (const text of serializeSnapshot(snapshot)) yield Buffer.from(text);
   yield Buffer.from('\n\n');
 }
 

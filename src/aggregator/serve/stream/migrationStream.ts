@@ -26,7 +26,7 @@ export function streamMigration(
   };
   send('migrate_dispatched', { vmid });
   const poll = async (): Promise<void> => {
-    const item = (await intent.store.runs.find(uuid))?.items.find((one) => one.upid === upid);
+    const item = (await intent.store.runs.find(uuid))?.items.find((candidate) => candidate.upid === upid);
     if (item === undefined || reply.writableEnded) return;
     if (item.ended_at_ms === null) return send('migrate_progress', { progress: item.progress });
     send(item.status === 'succeeded' ? 'migrate_succeeded' : 'migrate_failed', { message: item.message });

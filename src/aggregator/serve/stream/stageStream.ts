@@ -51,7 +51,7 @@ export class StageStream implements Disposable {
       'x-accel-buffering': 'no',
       'x-content-type-options': 'nosniff',
     });
-    this.#beat();
+    this.#scheduleKeepAlive();
   }
 
   /** Adds a line to the job log, unless it repeats the previous line. */
@@ -67,10 +67,10 @@ export class StageStream implements Disposable {
    *
    * @param skippedClusters one message for each cluster that was skipped.
    */
-  complete(result: StageResult, leftOut: readonly string[]): void {
+  complete(result: StageResult, skippedClusters: readonly string[]): void {
     const { created, updated, deleted, failed, warnings } = result;
     const done = created + updated + deleted;
-    const all = [...leftOut, ...failed, ...warnings];
+    const all = [...skippedClusters, ...failed, ...warnings];
     // The job log keeps every event of this name, but only one other event per 1.5s. Only `complete` determines the
     // stage's result.
     for (const message of all.slice(0, maxDetails))
@@ -86,12 +86,12 @@ export class StageStream implements Disposable {
     const message = [
       stageStreamMessages.counts({ created, updated, deleted }),
       ...(failed.length > 0 ? [stageStreamMessages.rejected({ count: failed.length })] : []),
-      ...(leftOut.length > 0 ? [stageStreamMessages.skippedClusters({ count: leftOut.length })] : []),
+      ...(skippedClusters.length > 0 ? [stageStreamMessages.skippedClusters({ count: skippedClusters.length })] : []),
     ].join(', ');
     this.#send('phase_summary', {
       event: 'phase_summary',
       phase: this.#stage,
-      status: failed.length + leftOut.length > 0 ? 'completed_with_errors' : 'completed',
+      status: failed.length + skippedClusters.length > 0 ? 'completed_with_errors' : 'completed',
       message,
       result: counts,
     });
@@ -140,10 +140,10 @@ export class StageStream implements Disposable {
     if (!this.#reply.writableEnded) this.#reply.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`);
   }
 
-  #beat(): void {
+  #scheduleKeepAlive(): void {
     this.#timer = this.#clock.setTimeout(() => {
       this.#reply.write(': keepalive\n\n');
-      this.#beat();
+      this.#scheduleKeepAlive();
     }, keepAliveMs);
   }
 }

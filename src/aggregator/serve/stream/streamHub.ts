@@ -42,12 +42,12 @@ export interface StreamHubOptions {
 }
 
 /** The parameters of a client's stream request. */
-export interface StreamOpening {
+export interface StreamRequest {
   /** The ID of the client's API key. */
   readonly keyId: string;
   readonly lastEventId: string | undefined;
   /** Whether the client accepts the snapshot one cluster at a time. */
-  readonly takesParts: boolean;
+  readonly acceptsParts: boolean;
 }
 
 /**
@@ -63,7 +63,7 @@ export class StreamHub implements Disposable {
   readonly #limits: StreamLimits;
   readonly #ring: DeltaRing;
   readonly #clients = new Set<StreamClient>();
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   #heartbeat: Disposable | null = null;
   #snapshot: { readonly frames: SharedFrames; readonly seq: number; readonly atMs: number } | null = null;
   /** The last serialized records of each cluster, shared between clients. */
@@ -76,7 +76,7 @@ export class StreamHub implements Disposable {
     this.#logger = options.logger;
     this.#limits = { ...defaultStreamLimits, ...options.limits };
     this.#ring = new DeltaRing(this.#limits);
-    this.#owned.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
+    this.#disposables.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
   }
 
   get isFull(): boolean {
@@ -87,10 +87,10 @@ export class StreamHub implements Disposable {
    * Streams to a response until the client disconnects, its key is revoked or the hub is disposed of. Clusters are
    * polled while any stream is open.
    */
-  open(response: ServerResponse, opening: StreamOpening): void {
+  open(response: ServerResponse, request: StreamRequest): void {
     try {
-      if (this.#owned.isDisposed) response.destroy();
-      else this.#start(response, opening);
+      if (this.#disposables.isDisposed) response.destroy();
+      else this.#start(response, request);
     } catch (error) {
       // The response was hijacked from Fastify, so it must be closed here.
       response.destroy();
@@ -98,7 +98,7 @@ export class StreamHub implements Disposable {
     }
   }
 
-  #start(response: ServerResponse, { keyId, lastEventId, takesParts }: StreamOpening): void {
+  #start(response: ServerResponse, { keyId, lastEventId, acceptsParts }: StreamRequest): void {
     response.writeHead(200, {
       'content-type': 'text/event-stream; charset=utf-8',
       'cache-control': 'no-store',
@@ -106,7 +106,7 @@ export class StreamHub implements Disposable {
       // Disables buffering in reverse proxies.
       'x-accel-buffering': 'no',
     });
-    const client = new StreamClient(response, keyId, takesParts);
+    const client = new StreamClient(response, keyId, acceptsParts);
     const watch = this.#collector.watch({ guestConfigs: true });
     client.onDidClose = () => {
       watch.dispose();
@@ -147,7 +147,7 @@ export class StreamHub implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
     for (const client of [...this.#clients]) client.end();
     this.#stopHeartbeat();
     this.#ring.clear();
@@ -192,27 +192,27 @@ export class StreamHub implements Disposable {
       client.sentSeq = null;
     }
     if (client.sentSeq === null) return this.#begin(client);
-    const key = client.awaited.shift();
+    const key = client.pendingClusters.shift();
     if (key === undefined) {
-      if (![...this.#clients].some(({ awaited }) => awaited.length > 0)) this.#parts.clear();
+      if (![...this.#clients].some(({ pendingClusters }) => pendingClusters.length > 0)) this.#parts.clear();
       return undefined;
     }
     const frames = this.#partsOf(key);
-    if (frames !== null) client.take(frames);
+    if (frames !== null) client.startFrames(frames);
     return client.nextFrame() ?? this.#nextEvent(client);
   }
 
   #begin(client: StreamClient): Buffer | undefined {
-    if (!client.takesParts) {
+    if (!client.acceptsParts) {
       const { frames, seq } = this.#snapshotFrames();
       client.sentSeq = seq;
-      client.take(frames);
+      client.startFrames(frames);
       return client.nextFrame();
     }
     const keys = this.#collector.readers.map(({ key }) => key);
     const { epoch, seq } = this.#currentPosition();
     client.sentSeq = seq;
-    client.awaited = keys;
+    client.pendingClusters = keys;
     return eventFrame('begin', {
       schemaVersion: fleetSchemaVersion,
       epoch,
@@ -277,9 +277,9 @@ class StreamClient {
   /** The last sequence number sent, or `null` before the first snapshot. */
   sentSeq: number | null = null;
   /** Whether the client accepts the snapshot one cluster at a time. */
-  readonly takesParts: boolean;
+  readonly acceptsParts: boolean;
   /** The keys of the clusters that have not been sent yet. */
-  awaited: string[] = [];
+  pendingClusters: string[] = [];
   onDidClose: () => void = () => undefined;
   onDidDrain: () => void = () => undefined;
   readonly #response: ServerResponse;
@@ -287,12 +287,12 @@ class StreamClient {
   #isClosed = false;
   /** The frame sequence being written, which must not be interrupted. */
   #frames: SharedFrames | null = null;
-  #place = 0;
+  #frameIndex = 0;
 
-  constructor(response: ServerResponse, keyId: string, takesParts: boolean) {
+  constructor(response: ServerResponse, keyId: string, acceptsParts: boolean) {
     this.#response = response;
     this.keyId = keyId;
-    this.takesParts = takesParts;
+    this.acceptsParts = acceptsParts;
     // Defer, so that a fast client cannot monopolize the event loop.
     response.on('drain', () => setImmediate(() => this.#drained()));
     response.on('close', () => this.#close());
@@ -309,15 +309,15 @@ class StreamClient {
   }
 
   /** Starts writing a frame sequence. */
-  take(frames: SharedFrames): void {
+  startFrames(frames: SharedFrames): void {
     this.#frames = frames;
-    this.#place = 0;
+    this.#frameIndex = 0;
   }
 
   /** Returns the next frame of the current sequence, or `undefined` at its end. */
   nextFrame(): Buffer | undefined {
-    const frame = this.#frames?.at(this.#place);
-    this.#place += 1;
+    const frame = this.#frames?.at(this.#frameIndex);
+    this.#frameIndex += 1;
     if (frame === undefined) this.#frames = null;
     return frame;
   }

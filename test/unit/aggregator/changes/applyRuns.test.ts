@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { AuditUnavailable } from '../../../../src/aggregator/audit/auditUnavailable.ts';
+import { AuditUnavailableError } from '../../../../src/aggregator/audit/auditUnavailable.ts';
 import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
@@ -315,7 +315,7 @@ describe('an apply run', () => {
     };
     const { items } = await run([create]);
     assert.deepEqual([items[0]?.status, items[0]?.reason], ['failed', 'journal_unavailable']);
-    await assert.rejects(start([create], { runUuid: 'run-2' }), AuditUnavailable);
+    await assert.rejects(start([create], { runUuid: 'run-2' }), AuditUnavailableError);
     assert.deepEqual(cluster.writes, []);
   });
 

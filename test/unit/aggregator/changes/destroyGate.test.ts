@@ -95,7 +95,7 @@ describe('the ability to destroy a guest', () => {
           endpointId: 1,
           url: 'https://pve1:8006',
           tls: 'verified',
-          locksOut: false,
+          canLockAccount: false,
           reader: {} as PveEndpoint,
         },
       ],

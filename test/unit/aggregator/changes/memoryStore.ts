@@ -5,14 +5,14 @@ import type { IntentStore } from '../../../../src/aggregator/store/intentStore.t
 import { migrate } from '../../../../src/aggregator/store/migrations.ts';
 import { planRepository } from '../../../../src/aggregator/store/planRepository.ts';
 import { runRepository } from '../../../../src/aggregator/store/runRepository.ts';
-import { queriesOn } from '../../../../src/aggregator/store/sqliteStore.ts';
+import { createQueryBuilder } from '../../../../src/aggregator/store/sqliteStore.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 /** An empty, migrated database. Tests need hundreds, and copying is faster than migrating. */
 const empty = await (async () => {
   const database = new DatabaseSync(':memory:');
-  await migrate(queriesOn(database), 'sqlite');
+  await migrate(createQueryBuilder(database), 'sqlite');
   return database.serialize();
 })();
 
@@ -24,7 +24,7 @@ function openEmpty(): DatabaseSync {
 
 /** The intent store on in-memory SQLite. It outlives the processes of a test. */
 export class MemoryStore implements IntentStore {
-  readonly #db = queriesOn(openEmpty());
+  readonly #db = createQueryBuilder(openEmpty());
   readonly plans = planRepository(this.#db);
   readonly runs = runRepository(this.#db);
   readonly deletions = deletionRepository(this.#db, (text) => text);
@@ -44,7 +44,7 @@ export class MemoryJournal extends AuditJournal {
 
   constructor(clock: Clock = new FakeClock()) {
     const database = openEmpty();
-    super({ db: queriesOn(database), dialect: 'sqlite', clock, secrets: [] });
+    super({ db: createQueryBuilder(database), dialect: 'sqlite', clock, secrets: [] });
     this.#database = database;
   }
 

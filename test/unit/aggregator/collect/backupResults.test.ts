@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { BackupResults } from '../../../../src/aggregator/collect/backupResults.ts';
-import type { SeenTask } from '../../../../src/aggregator/history/historyStore.ts';
+import { BackupFailureTracker } from '../../../../src/aggregator/collect/backupResults.ts';
+import type { ClusterTask } from '../../../../src/aggregator/history/historyStore.ts';
 
-const task = (over: Partial<SeenTask>): SeenTask => ({
+const task = (over: Partial<ClusterTask>): ClusterTask => ({
   upid: `UPID:${over.node ?? 'pve1'}:${over.endMs}:`,
   type: 'vzdump',
   node: 'pve1',
@@ -24,7 +24,7 @@ describe('backup failure tracking', () => {
   let jobs: object[];
   let guests: { vmid: number; node: string; pool: string | null }[];
   let calls: number;
-  let results: BackupResults;
+  let results: BackupFailureTracker;
   beforeEach(() => {
     logs = new Map();
     jobs = [];
@@ -34,7 +34,7 @@ describe('backup failure tracking', () => {
       pool: vmid === 103 || vmid === 201 ? 'web' : null,
     }));
     calls = 0;
-    results = new BackupResults({
+    results = new BackupFailureTracker({
       guests: () => guests,
       get: async (path) => {
         if (path === '/cluster/backup') return jobs;
@@ -47,14 +47,14 @@ describe('backup failure tracking', () => {
       },
     });
   });
-  const job = (endMs: number, status: string, lines: string[]): SeenTask => {
+  const job = (endMs: number, status: string, lines: string[]): ClusterTask => {
     const seen = task({ endMs, status });
     logs.set(seen.upid, lines);
     return seen;
   };
   /** Returns the unresolved failures after a task list: their guests, or the node if the guests are unknown. */
-  const openAfter = async (...tasks: SeenTask[]) => {
-    await results.take(tasks);
+  const openAfter = async (...tasks: ClusterTask[]) => {
+    await results.update(tasks);
     return results.failed?.map(
       ({ node, vmid, guests }) => vmid ?? guests?.map((guest) => guest.vmid) ?? node,
     );

@@ -19,7 +19,7 @@ function seenBy(node: string, quorate: 0 | 1): Lists {
 }
 
 /** Polls one address that rotates through these responses, and returns the cluster state after each round. */
-async function inTurn(responses: readonly Lists[], rounds: number) {
+async function alternate(responses: readonly Lists[], rounds: number) {
   const cluster = new CollectedCluster(new FakeProxmox());
   const states: string[] = [];
   for (let round = 0; round < rounds; round += 1) {
@@ -33,7 +33,7 @@ async function inTurn(responses: readonly Lists[], rounds: number) {
 
 describe('a load balancer in front of a cluster', () => {
   it('reports both sides of a partition as a stable split', async () => {
-    const { cluster, said: states } = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 8);
+    const { cluster, said: states } = await alternate([seenBy('n1', 1), seenBy('n3', 0)], 8);
     assert.deepEqual(states, ['quorate', ...new Array<string>(7).fill('split')]);
     assert.deepEqual(cluster.cluster.quorum.views.map(({ node, quorate }) => `${node} ${quorate}`).sort(), [
       'n1 true',
@@ -43,9 +43,9 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports no split while the nodes agree, or once they agree again', async () => {
-    const { said: states } = await inTurn([seenBy('n1', 1), seenBy('n2', 1)], 6);
+    const { said: states } = await alternate([seenBy('n1', 1), seenBy('n2', 1)], 6);
     assert.deepEqual(new Set(states), new Set(['quorate']));
-    const healed = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 4);
+    const healed = await alternate([seenBy('n1', 1), seenBy('n3', 0)], 4);
     for (const lists of Array.from({ length: 16 }, () => seenBy('n1', 1))) {
       healed.cluster.proxmox.lists = lists;
       await healed.cluster.round();
@@ -54,7 +54,7 @@ describe('a load balancer in front of a cluster', () => {
   });
 
   it('reports a persistent failure that names both clusters behind it', async () => {
-    const { cluster, said: states } = await inTurn([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
+    const { cluster, said: states } = await alternate([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
     assert.deepEqual(new Set(states.slice(3)), new Set(['quorate failing']));
     assert.match(
       cluster.cluster.freshness.error?.message ?? '',
@@ -76,14 +76,14 @@ describe('a load balancer in front of a cluster', () => {
       for (const row of rowsOf(lists['/cluster/resources'])) if (row.type === 'qemu') row.name = name;
       return lists;
     };
-    const { cluster, said: states } = await inTurn([site('till-north'), site('till-south')], 8);
+    const { cluster, said: states } = await alternate([site('till-north'), site('till-south')], 8);
     assert.deepEqual(new Set(states.slice(2)), new Set(['quorate failing']));
     assert.equal(cluster.cluster.freshness.error?.message, collectMessages.alternatingGuests());
     // Five minutes of identical responses.
     cluster.proxmox.lists = site('till-south');
     for (let round = 0; round < 152; round += 1) await cluster.round();
     assert.equal(cluster.cluster.freshness.error, null);
-    const renamed = await inTurn([site('till-north')], 3);
+    const renamed = await alternate([site('till-north')], 3);
     renamed.cluster.proxmox.lists = site('till-south');
     for (let round = 0; round < 3; round += 1) await renamed.cluster.round();
     assert.equal(renamed.cluster.cluster.freshness.error, null);
@@ -97,12 +97,12 @@ describe('a load balancer in front of a cluster', () => {
       return lists;
     };
     const before = named((vmid) => `web-${vmid}`);
-    const started = await inTurn([before, named(() => undefined), before, named(() => undefined)], 8);
+    const started = await alternate([before, named(() => undefined), before, named(() => undefined)], 8);
     assert.deepEqual(new Set(started.said), new Set(['quorate']));
-    const anew = await inTurn(
+    const recreated = await alternate(
       ['a', 'b', 'c', 'd'].map((name) => named((vmid) => `${name}-${vmid}`)),
       4,
     );
-    assert.deepEqual(new Set(anew.said), new Set(['quorate']));
+    assert.deepEqual(new Set(recreated.said), new Set(['quorate']));
   });
 });

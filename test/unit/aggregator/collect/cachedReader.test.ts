@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { CachedReader } from '../../../../src/aggregator/collect/cachedReader.ts';
 import type { ClusterList, ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, type ListPath, never, readerOver, rowsOf } from './harness.ts';
+import { FakeProxmox, failure, type ListPath, never, createReader, rowsOf } from './harness.ts';
 
 const summary = ['haStatus', 'haResources', 'haGroups', 'haRules'] as const;
 const resourcesPath = '/cluster/ha/resources';
@@ -11,11 +11,11 @@ const resourcesPath = '/cluster/ha/resources';
 function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
-  const raw = readerOver([proxmox], clock);
+  const raw = createReader([proxmox], clock);
   const reader = new CachedReader(raw, clock, {
     intervalMs: () => intervalMs,
-    goodForMs: () => intervalMs + 1_000,
-    isOn: () => isWatched,
+    maxAgeMs: () => intervalMs + 1_000,
+    isPolling: () => isWatched,
   });
   return {
     clock,
@@ -88,7 +88,7 @@ describe('CachedReader', () => {
 
   it('sends a request when the cache is older than a round or is bypassed', async () => {
     const { clock, reader, setState } = cluster({ isWatched: true });
-    const state = async (isAnew?: boolean) => stateOf(await reader.read('haResources', isAnew));
+    const state = async (bypassCache?: boolean) => stateOf(await reader.read('haResources', bypassCache));
     assert.equal(await state(), 'started');
     setState('stopped');
     await clock.advance(5_900);
@@ -134,7 +134,7 @@ describe('CachedReader', () => {
     assert.equal(stateOf(await requested), 'disabled');
   });
 
-  const troubles: readonly [string, (proxmox: FakeProxmox) => void, string][] = [
+  const faults: readonly [string, (proxmox: FakeProxmox) => void, string][] = [
     ['returns an error', ({ lists }) => fail(lists, failure('httpError', 'broken', 500)), 'failed'],
     [
       'cannot be reached',
@@ -145,7 +145,7 @@ describe('CachedReader', () => {
     ],
     ['sends malformed rows', ({ lists }) => rowsOf(lists[resourcesPath]).push(null as never), 'read'],
   ];
-  for (const [what, begin, state] of troubles) {
+  for (const [what, begin, state] of faults) {
     it(`stops caching once the cluster ${what}`, async () => {
       const { clock, proxmox, raw, reader, calls } = cluster();
       await reader.read('haResources');
@@ -182,8 +182,8 @@ describe('CachedReader', () => {
       await Promise.all(summary.map((list) => reader.read(list, true)));
       await clock.advance(1_000);
     }
-    assert.equal(reader.timing('haRules').usualMs, 0);
-    assert.equal(reader.timing('haGroups').usualMs, 0);
+    assert.equal(reader.timing('haRules').typicalMs, 0);
+    assert.equal(reader.timing('haGroups').typicalMs, 0);
   });
 
   it('does not cache while the responding node has no quorum', async () => {

@@ -16,7 +16,7 @@ async function pausesOf(outcome: RoundOutcome, random: number, intervalMs = 2_00
       return outcome;
     },
   });
-  loop.setOn(true);
+  loop.setEnabled(true);
   await clock.advance(600_000);
   loop.dispose();
   return begunMs.slice(1).map((atMs, index) => atMs - Number(begunMs[index]));

@@ -3,7 +3,7 @@ import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCo
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { readingOf } from '../../../support/readings.ts';
-import { FakeProxmox, readerOver } from './harness.ts';
+import { FakeProxmox, createReader } from './harness.ts';
 
 const minuteMs = 60_000;
 
@@ -12,7 +12,7 @@ async function watched(count = 1) {
   const clock = new FakeClock();
   const proxmoxes = Array.from({ length: count }, () => new FakeProxmox());
   const collector = createFleetCollector({
-    readers: proxmoxes.map((proxmox, index) => readerOver([proxmox], clock, `x${index}`)),
+    readers: proxmoxes.map((proxmox, index) => createReader([proxmox], clock, `x${index}`)),
     clock,
     logger: nullLogger,
     random: () => 0.5,
@@ -20,7 +20,7 @@ async function watched(count = 1) {
   });
   const [first] = proxmoxes;
   assert.ok(first);
-  const give = (privileges: Record<string, 1>): void => {
+  const grant = (privileges: Record<string, 1>): void => {
     const paths = ['/', '/vms', '/nodes', '/storage', '/pool'];
     Object.assign(first.lists, {
       '/access/permissions': Object.fromEntries(paths.map((path) => [path, privileges])),
@@ -28,20 +28,20 @@ async function watched(count = 1) {
   };
   const missing = () => collector.snapshot().clusters[0]?.missingRights?.map(({ part }) => part) ?? null;
   const callsOf = (path: string): number => first.calls.filter((call) => call === path).length;
-  return { clock, collector, first, give, missing, callsOf };
+  return { clock, collector, first, give: grant, missing, callsOf };
 }
 
 const auditor = { 'VM.Audit': 1, 'Sys.Audit': 1, 'Datastore.Audit': 1, 'Pool.Audit': 1 } as const;
 
 describe("a credential's privileges", () => {
   it('are read in the first round and then every few minutes', async () => {
-    const { clock, collector, give, missing, callsOf } = await watched();
+    const { clock, collector, give: grant, missing, callsOf } = await watched();
     const { 'VM.Audit': _, ...blind } = auditor;
-    give(auditor);
+    grant(auditor);
     await collector.refresh();
     assert.deepEqual(missing(), []);
     collector.watch();
-    give(blind);
+    grant(blind);
     await clock.advance(minuteMs);
     assert.deepEqual(missing(), []);
     await clock.advance(3 * minuteMs);
@@ -53,10 +53,10 @@ describe("a credential's privileges", () => {
   });
 
   it('are read again on refresh', async () => {
-    const { collector, give, missing } = await watched();
-    give({ ...auditor });
+    const { collector, give: grant, missing } = await watched();
+    grant({ ...auditor });
     await collector.refresh();
-    give({ 'Sys.Audit': 1 } as Record<string, 1>);
+    grant({ 'Sys.Audit': 1 } as Record<string, 1>);
     await collector.refresh();
     assert.deepEqual(missing(), ['guests', 'storages', 'pools']);
   });
@@ -68,13 +68,13 @@ describe("a credential's privileges", () => {
   });
 
   it("leave backup results unknown if other users' tasks are hidden", async () => {
-    const { collector, give, first } = await watched();
+    const { collector, give: grant, first } = await watched();
     const failed = () => collector.snapshot().clusters[0]?.failedBackups;
     const read = async (): Promise<void> => {
-      collector.noteTasks('x0', readingOf('tasks', []));
+      collector.recordTasks('x0', readingOf('tasks', []));
       await collector.refresh();
     };
-    give({ 'VM.Audit': 1 });
+    grant({ 'VM.Audit': 1 });
     await collector.refresh();
     await read();
     assert.equal(failed(), null);
@@ -93,12 +93,12 @@ describe('certificate expiration', () => {
   });
 
   it('is rechecked soon after expiring, so that a renewal is noticed', async () => {
-    const { clock, collector, first, give } = await watched();
+    const { clock, collector, first, give: grant } = await watched();
     const leftDays = () =>
       Math.round(
         ((collector.snapshot().clusters[0]?.certificateEndMs ?? 0) - clock.now()) / minuteMs / 60 / 24,
       );
-    give(auditor);
+    grant(auditor);
     Object.assign(first.lists, info(clock, -3));
     collector.watch();
     await clock.advance(minuteMs);
@@ -114,8 +114,8 @@ describe('certificate expiration', () => {
   });
 
   it('reports the node whose certificate expires first', async () => {
-    const { clock, collector, first, give } = await watched();
-    give(auditor);
+    const { clock, collector, first, give: grant } = await watched();
+    grant(auditor);
     const nodes = ['n1', 'n2', 'n3'].map((node) => ({ node, status: node === 'n3' ? 'offline' : 'online' }));
     Object.assign(first.lists, info(clock, 700), { '/nodes': nodes });
     const [file] = info(clock, 2)['/nodes/n1/certificates/info'];

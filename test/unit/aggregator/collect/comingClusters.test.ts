@@ -3,13 +3,13 @@ import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCo
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { FleetDelta } from '../../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, healthyLists, readerOver } from './harness.ts';
+import { FakeProxmox, healthyLists, createReader } from './harness.ts';
 
 describe('adding and removing clusters at runtime', () => {
   it('publishes and polls an added cluster until it is removed', async () => {
     const clock = new FakeClock();
     const collector = createFleetCollector({
-      readers: [readerOver([new FakeProxmox()], clock, 'first')],
+      readers: [createReader([new FakeProxmox()], clock, 'first')],
       clock,
       logger: nullLogger,
       random: () => 0.5,
@@ -20,7 +20,7 @@ describe('adding and removing clusters at runtime', () => {
     const watch = collector.watch();
     await clock.advance(2_000);
 
-    collector.add(readerOver([new FakeProxmox(healthyLists('c2', ['m1']))], clock, 'second'));
+    collector.add(createReader([new FakeProxmox(healthyLists('c2', ['m1']))], clock, 'second'));
     assert.deepEqual(
       deltas.at(-1)?.upserted.clusters.map(({ key }) => key),
       ['second'],
@@ -55,7 +55,7 @@ describe('adding and removing clusters at runtime', () => {
       random: () => 0.5,
       pollIntervalMs: 2_000,
     });
-    for (const key of ['first', 'second']) collector.add(readerOver([new FakeProxmox()], clock, key));
+    for (const key of ['first', 'second']) collector.add(createReader([new FakeProxmox()], clock, key));
     const watch = collector.watch();
     await clock.advance(4_000);
     const duplicateOf = () => collector.records('second')?.clusters[0]?.duplicateOf;

@@ -9,7 +9,7 @@ import {
   healthyLists,
   type ListPath,
   never,
-  readerOver,
+  createReader,
   rowsOf,
 } from './harness.ts';
 
@@ -25,7 +25,7 @@ function nodes(): [FakeProxmox, FakeProxmox, FakeProxmox] {
   return [of('n1'), of('n2'), of('n3')];
 }
 
-const defect = (status: number, message = 'Connection refused') =>
+const serverError = (status: number, message = 'Connection refused') =>
   failure(status === 500 ? 'httpError' : 'nodeUnreachable', message, status);
 
 function answer(proxmox: FakeProxmox, with_: unknown, paths?: readonly ListPath[]): void {
@@ -45,7 +45,7 @@ const late = (clock: FakeClock, delayMs: number, error: Error): PromiseLike<neve
 const roundMs = 5_000;
 
 describe('failure of the preferred address', () => {
-  const ways: readonly (readonly [string, (first: FakeProxmox, clock: FakeClock) => void])[] = [
+  const failureModes: readonly (readonly [string, (first: FakeProxmox, clock: FakeClock) => void])[] = [
     ['it is powered off', (first) => answer(first, never)],
     [
       'it refuses connections',
@@ -53,17 +53,17 @@ describe('failure of the preferred address', () => {
         first.dead = failure('connectionRefused');
       },
     ],
-    ['its cluster file system is down and every request returns 500', (first) => answer(first, defect(500))],
+    ['its cluster file system is down and every request returns 500', (first) => answer(first, serverError(500))],
     [
       'it was reinstalled and rejects the token',
       (first) => {
         first.dead = failure('unauthorized', 'no such token', 401);
       },
     ],
-    ['every request returns 500 after 3s', (first, clock) => answer(first, late(clock, 3_000, defect(500)))],
+    ['every request returns 500 after 3s', (first, clock) => answer(first, late(clock, 3_000, serverError(500)))],
     [
       'its API daemon is down and local requests return 595',
-      (first) => answer(first, defect(595), ['/cluster/status', '/cluster/config/nodes']),
+      (first) => answer(first, serverError(595), ['/cluster/status', '/cluster/config/nodes']),
     ],
     [
       'its API daemon hangs',
@@ -72,15 +72,15 @@ describe('failure of the preferred address', () => {
     ['another service responds with malformed data', (first) => answer(first, [{ type: 7, name: {} }])],
     [
       'only the HA status fails',
-      (first) => answer(first, defect(500, 'ipcc_send_rec failed'), ['/cluster/ha/status/current']),
+      (first) => answer(first, serverError(500, 'ipcc_send_rec failed'), ['/cluster/ha/status/current']),
     ],
   ];
-  for (const [way, die] of ways) {
-    it(`fails over within one round and one second when ${way}`, async () => {
+  for (const [mode, die] of failureModes) {
+    it(`fails over within one round and one second when ${mode}`, async () => {
       const clock = new FakeClock();
       const [first, second] = nodes();
       const collector = createFleetCollector({
-        readers: [readerOver([first, second], clock)],
+        readers: [createReader([first, second], clock)],
         clock,
         logger: nullLogger,
         random: () => 0.5,
@@ -107,11 +107,11 @@ describe('failure of the preferred address', () => {
 });
 
 describe('a rejected credential', () => {
-  const refused = async (locksOut: boolean) => {
+  const refused = async (canLockAccount: boolean) => {
     const clock = new FakeClock();
     const addresses = nodes();
     const collector = createFleetCollector({
-      readers: [readerOver(addresses, clock, 'x', locksOut)],
+      readers: [createReader(addresses, clock, 'x', canLockAccount)],
       clock,
       logger: nullLogger,
       random: () => 0.5,
@@ -147,7 +147,7 @@ describe('an address that fails for one path', () => {
     const all = nodes();
     const cluster = new CollectedCluster(...all);
     await cluster.round();
-    for (const node of all) node.lists['/cluster/ha/rules'] = defect(500, 'broken configuration');
+    for (const node of all) node.lists['/cluster/ha/rules'] = serverError(500, 'broken configuration');
     for (const node of all) node.calls.length = 0;
     for (let round = 0; round < 5; round += 1) await cluster.round();
     assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
@@ -164,8 +164,8 @@ describe('an address that fails for one path', () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
-    first.lists['/cluster/ha/rules'] = defect(500);
-    second.lists['/cluster/ha/resources'] = defect(500);
+    first.lists['/cluster/ha/rules'] = serverError(500);
+    second.lists['/cluster/ha/resources'] = serverError(500);
     const answering: unknown[] = [];
     for (let round = 0; round < 8; round += 1) {
       await cluster.round();
@@ -179,7 +179,7 @@ describe('an address that fails for one path', () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
-    first.lists['/cluster/ha/rules'] = defect(500);
+    first.lists['/cluster/ha/rules'] = serverError(500);
     second.lists['/cluster/ha/rules'] = failure('httpError', 'not implemented', 501);
     await cluster.round();
     assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
@@ -190,7 +190,7 @@ describe('an address that fails for one path', () => {
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
     const rows = first.lists['/cluster/ha/status/current'];
-    first.lists['/cluster/ha/status/current'] = defect(595);
+    first.lists['/cluster/ha/status/current'] = serverError(595);
     await cluster.round();
     assert.equal(cluster.cluster.endpoints[0]?.state, 'failing');
     first.lists['/cluster/ha/status/current'] = rows;
@@ -217,7 +217,7 @@ describe('a request for an unresponsive node', () => {
     assert.equal(endpoints.preferredIndex, 1);
   });
 
-  for (const error of [defect(595), failure('timeout'), defect(500)]) {
+  for (const error of [serverError(595), failure('timeout'), serverError(500)]) {
     it(`does not affect the health of the address (${error.code} ${error.httpStatus ?? ''})`, async () => {
       const [first, second] = nodes();
       const cluster = new CollectedCluster(first, second);

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, never, readerOver } from './harness.ts';
+import { FakeProxmox, failure, never, createReader } from './harness.ts';
 
 /** Creates a healthy cluster and one that stops responding when `hang` is called. */
 function fleet() {
   const clock = new FakeClock();
   const [good, bad] = [new FakeProxmox(), new FakeProxmox()];
   const collector = createFleetCollector({
-    readers: [readerOver([good], clock, 'good'), readerOver([bad], clock, 'bad')],
+    readers: [createReader([good], clock, 'good'), createReader([bad], clock, 'bad')],
     clock,
     logger: nullLogger,
     random: () => 0.5,
@@ -64,7 +64,7 @@ describe('a refresh', () => {
   it('retries if it shared a failed request that was sent earlier', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox], clock);
+    const reader = createReader([proxmox], clock);
     const collector = createFleetCollector({
       readers: [reader],
       clock,
@@ -94,7 +94,7 @@ describe('a refresh of a recovered cluster', () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const collector = createFleetCollector({
-      readers: [readerOver([proxmox], clock)],
+      readers: [createReader([proxmox], clock)],
       clock,
       logger: nullLogger,
       random: () => 0.5,
@@ -123,9 +123,9 @@ describe('list timing', () => {
   it('reports the typical duration, the time in flight and slow failures', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox], clock);
+    const reader = createReader([proxmox], clock);
     await reader.read('version');
-    assert.deepEqual(reader.timing('status'), { usualMs: null, slowFailure: null, underWayMs: null });
+    assert.deepEqual(reader.timing('status'), { typicalMs: null, slowFailure: null, inFlightMs: null });
     let settle: (data: unknown) => void = () => undefined;
     const rows = proxmox.lists['/cluster/status'];
     const hold = (): void => {
@@ -136,17 +136,17 @@ describe('list timing', () => {
     hold();
     const first = reader.read('status');
     await clock.advance(1_500);
-    assert.equal(reader.timing('status').underWayMs, 1_500);
+    assert.equal(reader.timing('status').inFlightMs, 1_500);
     settle(rows);
     await first;
-    assert.deepEqual(reader.timing('status'), { usualMs: 1_500, slowFailure: null, underWayMs: null });
+    assert.deepEqual(reader.timing('status'), { typicalMs: 1_500, slowFailure: null, inFlightMs: null });
     hold();
     const second = reader.read('status');
     await clock.advance(5_000);
     settle(failure('timeout'));
     await second;
     assert.equal(reader.timing('status').slowFailure?.code, 'timeout');
-    assert.equal(reader.timing('status').usualMs, 1_500);
+    assert.equal(reader.timing('status').typicalMs, 1_500);
     proxmox.lists['/cluster/status'] = failure('connectionRefused');
     await reader.read('status');
     assert.equal(reader.timing('status').slowFailure, null);
@@ -155,19 +155,19 @@ describe('list timing', () => {
   it('discounts one slow response, but follows repeated ones', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox], clock);
+    const reader = createReader([proxmox], clock);
     await reader.read('version');
     const rows = proxmox.lists['/nodes'];
-    const usualAfter = async (tookMs: number): Promise<number | null> => {
+    const usualAfter = async (durationMs: number): Promise<number | null> => {
       let settle: (data: unknown) => void = () => undefined;
       proxmox.lists['/nodes'] = new Promise((resolve) => {
         settle = resolve;
       });
       const reading = reader.read('nodes');
-      await clock.advance(tookMs);
+      await clock.advance(durationMs);
       settle(rows);
       await reading;
-      return reader.timing('nodes').usualMs;
+      return reader.timing('nodes').typicalMs;
     };
     assert.equal(await usualAfter(20), 20);
     assert.equal(await usualAfter(800), 100);
@@ -176,17 +176,17 @@ describe('list timing', () => {
   });
 
   it('ignores the first responses, which include connection setup', async () => {
-    const reader = readerOver([new FakeProxmox()]);
+    const reader = createReader([new FakeProxmox()]);
     await Promise.all([reader.read('status'), reader.read('nodes')]);
-    assert.deepEqual([reader.timing('status').usualMs, reader.timing('nodes').usualMs], [null, null]);
+    assert.deepEqual([reader.timing('status').typicalMs, reader.timing('nodes').typicalMs], [null, null]);
     await reader.read('nodes');
-    assert.equal(reader.timing('nodes').usualMs, 0);
+    assert.equal(reader.timing('nodes').typicalMs, 0);
   });
 
   it('ignores the time of a failover', async () => {
     const clock = new FakeClock();
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
-    const reader = readerOver([first, second], clock);
+    const reader = createReader([first, second], clock);
     await reader.read('version');
     await reader.read('haRules');
     let fail: (error: Error) => void = () => undefined;
@@ -197,13 +197,13 @@ describe('list timing', () => {
     await clock.advance(5_000);
     fail(failure('timeout'));
     assert.equal((await reading).state, 'read');
-    assert.equal(reader.timing('haRules').usualMs, 0);
+    assert.equal(reader.timing('haRules').typicalMs, 0);
   });
 
   it('applies a cluster failure to unrequested lists until the cluster recovers', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox], clock);
+    const reader = createReader([proxmox], clock);
     let fail: (error: Error) => void = () => undefined;
     proxmox.lists['/cluster/status'] = new Promise((_resolve, reject) => {
       fail = reject;

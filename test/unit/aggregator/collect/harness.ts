@@ -10,7 +10,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 /** A fake Proxmox API and helpers for the collector tests. */
 
 /** Response data, an error, or a promise that the test settles. */
-type Answer = unknown;
+type FakeResponse = unknown;
 
 export const never = new Promise<never>(() => undefined);
 
@@ -18,7 +18,7 @@ export const never = new Promise<never>(() => undefined);
 export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n2', 'n3']) {
   const nowS = Math.floor(new FakeClock().now() / 1000);
   return {
-    '/version': { version: '9.2.1' } as Answer,
+    '/version': { version: '9.2.1' } as FakeResponse,
     '/cluster/status': [
       { type: 'cluster', id: 'cluster', name, nodes: members.length, version: 5, quorate: 1 },
       ...members.map((node, index) => ({
@@ -31,7 +31,7 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
         online: 1,
         level: '',
       })),
-    ] as Answer,
+    ] as FakeResponse,
     '/cluster/resources': [
       ...members.map((node) => ({
         type: 'node',
@@ -50,7 +50,7 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
         hastate: 'started',
       },
       { type: 'qemu', id: 'qemu/101', vmid: 101, node: members[0], status: 'running', name: 'b' },
-    ] as Answer,
+    ] as FakeResponse,
     '/cluster/ha/status/current': [
       { id: 'quorum', type: 'quorum', node: members[0], status: 'OK', quorate: 1 },
       {
@@ -78,26 +78,26 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
         request_state: 'started',
         status: `vm:100 (${members[0]}, started)`,
       },
-    ] as Answer,
-    '/cluster/ha/resources': [{ sid: 'vm:100', type: 'vm', state: 'started', digest: 'x' }] as Answer,
+    ] as FakeResponse,
+    '/cluster/ha/resources': [{ sid: 'vm:100', type: 'vm', state: 'started', digest: 'x' }] as FakeResponse,
     '/cluster/ha/groups': new HttpFailure(
       'httpError',
       'n1:8006',
       'cannot index groups: ha groups have been migrated to rules',
       { httpStatus: 500 },
-    ) as Answer,
+    ) as FakeResponse,
     '/cluster/ha/rules': [
       { rule: 'r1', type: 'node-affinity', nodes: members[0], resources: 'vm:100', strict: 1 },
-    ] as Answer,
+    ] as FakeResponse,
     '/cluster/config/nodes': members.map((node, index) => ({
       node,
       nodeid: String(index + 1),
       quorum_votes: '1',
-    })) as Answer,
-    '/cluster/config/qdevice': {} as Answer,
-    '/cluster/ha/status/manager_status': {} as Answer,
-    '/nodes': members.map((node) => ({ node, status: 'online' })) as Answer,
-    '/cluster/tasks': [] as Answer,
+    })) as FakeResponse,
+    '/cluster/config/qdevice': {} as FakeResponse,
+    '/cluster/ha/status/manager_status': {} as FakeResponse,
+    '/nodes': members.map((node) => ({ node, status: 'online' })) as FakeResponse,
+    '/cluster/tasks': [] as FakeResponse,
   };
 }
 
@@ -119,9 +119,9 @@ export class FakeProxmox implements PveEndpoint {
   async get(path: string): Promise<unknown> {
     this.calls.push(path);
     if (this.dead !== null) throw this.dead;
-    const answer = await this.lists[path as ListPath];
-    if (answer instanceof Error) throw answer;
-    return answer;
+    const response = await this.lists[path as ListPath];
+    if (response instanceof Error) throw response;
+    return response;
   }
 
   write(): Promise<unknown> {
@@ -141,11 +141,11 @@ export class FakeProxmox implements PveEndpoint {
   }
 }
 
-export function readerOver(
+export function createReader(
   endpoints: readonly FakeProxmox[],
   clock = new FakeClock(),
   key = 'x',
-  locksOut = false,
+  canLockAccount = false,
 ): PveClusterReader {
   const addresses = endpoints.map((_, index) => ({
     endpointId: index + 1,
@@ -156,7 +156,7 @@ export function readerOver(
     endpointId: index + 1,
     url: `https://h${index + 1}:8006`,
     tls: 'verified' as const,
-    locksOut,
+    canLockAccount,
     reader,
   }));
   const endpointSet = new EndpointSet(slots, clock);
@@ -172,7 +172,7 @@ export class CollectedCluster {
   constructor(...endpoints: readonly FakeProxmox[]) {
     const all = endpoints.length === 0 ? [new FakeProxmox()] : endpoints;
     this.proxmox = all[0] as FakeProxmox;
-    this.collector = new ClusterCollector(readerOver(all, this.clock), this.clock, () => 2_000);
+    this.collector = new ClusterCollector(createReader(all, this.clock), this.clock, () => 2_000);
   }
 
   get lists(): ReturnType<typeof healthyLists> {

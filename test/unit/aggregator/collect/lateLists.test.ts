@@ -3,14 +3,14 @@ import { collectMessages } from '../../../../src/aggregator/collect/collectMessa
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, failure, never, readerOver, rowsOf } from './harness.ts';
+import { FakeProxmox, failure, never, createReader, rowsOf } from './harness.ts';
 
 /** Creates a collector for one cluster with a two-second poll interval. */
 function watched() {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
   const collector = createFleetCollector({
-    readers: [readerOver([proxmox], clock)],
+    readers: [createReader([proxmox], clock)],
     clock,
     logger: nullLogger,
     random: () => 0.5,

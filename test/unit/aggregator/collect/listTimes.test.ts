@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { ListTimes } from '../../../../src/aggregator/collect/listTimes.ts';
+import { ListTimings } from '../../../../src/aggregator/collect/listTimes.ts';
 import { fleetError } from '../../../../src/contract/model/plainFleetError.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 /** Simulates requests for the guest list with a configured timeout of five seconds. */
 function guestList() {
   const clock = new FakeClock();
-  const times = new ListTimes(clock, 5_000);
-  const call = async (tookMs: number, othersAnswered = true): Promise<number> => {
+  const times = new ListTimings(clock, 5_000);
+  const call = async (durationMs: number, othersAnswered = true): Promise<number> => {
     const deadlineMs = times.deadlineMs('resources');
     times.start('resources');
-    await clock.advance(Math.min(tookMs, deadlineMs));
-    const error = tookMs > deadlineMs ? fleetError('timeout', 'no answer') : null;
-    times.end('resources', { error, isUsual: true, othersAnswered });
+    await clock.advance(Math.min(durationMs, deadlineMs));
+    const error = durationMs > deadlineMs ? fleetError('timeout', 'no answer') : null;
+    times.end('resources', { error, isRepresentative: true, othersResponded: othersAnswered });
     return times.deadlineMs('resources') / 1000;
   };
   return { times, call };
@@ -57,11 +57,11 @@ describe('the timeout of a list', () => {
 
   it('exceeds 30s only if configured', async () => {
     const clock = new FakeClock();
-    const times = new ListTimes(clock, 60_000);
+    const times = new ListTimings(clock, 60_000);
     times.start('resources');
     await clock.advance(60_000);
     const error = fleetError('timeout', 'no answer');
-    times.end('resources', { error, isUsual: true, othersAnswered: true });
+    times.end('resources', { error, isRepresentative: true, othersResponded: true });
     assert.equal(times.deadlineMs('resources'), 60_000);
   });
 

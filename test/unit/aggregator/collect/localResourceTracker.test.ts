@@ -99,14 +99,14 @@ class Fixture {
 }
 
 describe('local resource tracking', () => {
-  let k: Fixture;
+  let fixture: Fixture;
   beforeEach(() => {
-    k = new Fixture();
+    fixture = new Fixture();
   });
-  afterEach(() => k.dispose());
+  afterEach(() => fixture.dispose());
 
   it('reads each HA guest once, after it is enabled', async () => {
-    k.tracker.update(
+    fixture.tracker.update(
       snapshot([
         buildGuest(101),
         buildGuest(102, { kind: 'lxc', node: 'pve2' }),
@@ -115,10 +115,10 @@ describe('local resource tracking', () => {
         buildGuest(105, { node: null }),
       ]),
     );
-    assert.deepEqual(await k.readIn(minute), []);
-    k.enable();
-    assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/101/config', '/nodes/pve2/lxc/102/config']);
-    assert.deepEqual(k.known, [101, 102]);
+    assert.deepEqual(await fixture.readIn(minute), []);
+    fixture.enable();
+    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve1/qemu/101/config', '/nodes/pve2/lxc/102/config']);
+    assert.deepEqual(fixture.known, [101, 102]);
   });
 
   it('also reads other guests while a storage problem may affect them', async () => {
@@ -129,12 +129,12 @@ describe('local resource tracking', () => {
       buildGuest(104, { haManaged: 'notManaged', node: 'pve2', status: 'io-error' }),
     ];
     const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
-    k.enable();
-    k.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
-    await k.readIn(minute);
-    assert.deepEqual(k.known, [101, 104]);
-    k.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm')] }));
-    assert.deepEqual(k.known, [104]);
+    fixture.enable();
+    fixture.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    await fixture.readIn(minute);
+    assert.deepEqual(fixture.known, [101, 104]);
+    fixture.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    assert.deepEqual(fixture.known, [104]);
   });
 
   it('limits concurrency and request rate', async () => {
@@ -142,138 +142,138 @@ describe('local resource tracking', () => {
     const held = new Promise<void>((resolve) => {
       release = resolve;
     });
-    k.answer = async () => {
+    fixture.answer = async () => {
       await held;
       return { digest: '' };
     };
-    k.enable();
-    k.tracker.update(snapshot(many));
-    await k.clock.advance(minute);
-    assert.equal(k.configs.length, 4);
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    await fixture.clock.advance(minute);
+    assert.equal(fixture.configs.length, 4);
     release();
-    await k.clock.advance(200);
-    assert.ok(k.configs.length <= 4 + 6, String(k.configs.length));
-    await k.clock.advance(2_000);
-    assert.equal(k.configs.length, 20);
-    assert.equal(k.known.length, 20);
+    await fixture.clock.advance(200);
+    assert.ok(fixture.configs.length <= 4 + 6, String(fixture.configs.length));
+    await fixture.clock.advance(2_000);
+    assert.equal(fixture.configs.length, 20);
+    assert.equal(fixture.known.length, 20);
   });
 
   it('reads a guest again after 30 minutes, a migration or a configuration change', async () => {
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101), buildGuest(102)]));
-    assert.equal((await k.readIn(26 * minute)).length, 2);
-    assert.equal((await k.readIn(8 * minute)).length, 2);
-    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
-    assert.deepEqual(await k.readIn(minute), ['/nodes/pve2/qemu/101/config']);
-    k.tracker.invalidate([102, 999]);
-    assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/102/config']);
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102)]));
+    assert.equal((await fixture.readIn(26 * minute)).length, 2);
+    assert.equal((await fixture.readIn(8 * minute)).length, 2);
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
+    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve2/qemu/101/config']);
+    fixture.tracker.invalidate([102, 999]);
+    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve1/qemu/102/config']);
   });
 
   it('discards a response for a guest that migrated during the request', async () => {
     let answered: (config: object) => void = () => undefined;
-    k.answer = (path) =>
+    fixture.answer = (path) =>
       path.startsWith('/nodes/pve1/')
         ? new Promise<object>((resolve) => {
             answered = resolve;
           })
         : { digest: '', scsi0: 'new:1' };
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101)]));
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101)]));
     await settle();
-    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })]));
-    await k.clock.advance(1_000);
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })]));
+    await fixture.clock.advance(1_000);
     answered({ digest: '', scsi0: 'old:1' });
-    await k.clock.advance(1_000);
+    await fixture.clock.advance(1_000);
     assert.deepEqual(
-      k.tracker.known.entries.get(101)?.value.storages.map(({ name }) => name),
+      fixture.tracker.known.entries.get(101)?.value.storages.map(({ name }) => name),
       ['new'],
     );
   });
 
   it('drops a guest that was removed, left HA or changed its type', async () => {
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103)]));
-    await k.clock.advance(minute);
-    assert.deepEqual(k.known, [101, 102, 103]);
-    k.answer = () => never;
-    k.tracker.update(snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
-    assert.deepEqual(k.known, []);
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103)]));
+    await fixture.clock.advance(minute);
+    assert.deepEqual(fixture.known, [101, 102, 103]);
+    fixture.answer = () => never;
+    fixture.tracker.update(snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
+    assert.deepEqual(fixture.known, []);
   });
 
   it('keeps the cached value of a guest whose configuration fails or is malformed', async () => {
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
-    await k.readIn(minute);
-    const before = k.tracker.known.entries.get(102);
-    k.answer = (path) => {
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
+    await fixture.readIn(minute);
+    const before = fixture.tracker.known.entries.get(102);
+    fixture.answer = (path) => {
       if (path.includes('/102/')) return failure('forbidden', 'Permission check failed', 403);
       if (path.includes('/103/')) return { digest: '', scsi0: 7 };
       return { digest: '', scsi0: 'ceph:1' };
     };
-    k.tracker.invalidate([101, 102, 103, 104]);
-    assert.equal((await k.readIn(10_000)).length, 4);
-    const storages = (vmid: number) => k.tracker.known.entries.get(vmid)?.value.storages[0]?.name;
+    fixture.tracker.invalidate([101, 102, 103, 104]);
+    assert.equal((await fixture.readIn(10_000)).length, 4);
+    const storages = (vmid: number) => fixture.tracker.known.entries.get(vmid)?.value.storages[0]?.name;
     assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
-    assert.equal(k.tracker.known.entries.get(102), before);
+    assert.equal(fixture.tracker.known.entries.get(102), before);
   });
 
   it('backs off from a failing guest', async () => {
-    k.answer = () => failure('httpError', 'no', 500);
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101)]));
-    const tries = [await k.readIn(5 * minute), await k.readIn(60 * minute), await k.readIn(60 * minute)];
+    fixture.answer = () => failure('httpError', 'no', 500);
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    const tries = [await fixture.readIn(5 * minute), await fixture.readIn(60 * minute), await fixture.readIn(60 * minute)];
     assert.ok((tries[0]?.length ?? 0) >= 3);
     assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
-    assert.deepEqual(k.known, []);
+    assert.deepEqual(fixture.known, []);
   });
 
   it('backs off from an unresponsive node and continues with the others', async () => {
-    k.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
-    k.enable();
-    k.tracker.update(snapshot(many));
-    const requested = await k.readIn(10_000);
+    fixture.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    const requested = await fixture.readIn(10_000);
     assert.equal(requested.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
     assert.ok(requested.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
-    k.answer = () => ({ digest: '' });
-    await k.clock.advance(3 * minute);
-    assert.equal(k.known.length, 20);
+    fixture.answer = () => ({ digest: '' });
+    await fixture.clock.advance(3 * minute);
+    assert.equal(fixture.known.length, 20);
   });
 
   it('skips offline nodes, unreachable clusters and clusters that reject the credential', async () => {
-    k.enable();
+    fixture.enable();
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })], { nodes }));
-    assert.deepEqual(await k.readIn(10 * minute), []);
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })], { nodes }));
+    assert.deepEqual(await fixture.readIn(10 * minute), []);
     const broken = buildCluster('prod', { freshness: { error: buildError() } });
-    k.tracker.update(snapshot([buildGuest(101)], { clusters: [broken] }));
-    assert.deepEqual(await k.readIn(10 * minute), []);
-    k.answer = () => failure('unauthorized', 'no', 401);
-    k.tracker.update(snapshot(many));
-    assert.ok((await k.readIn(5_000)).length <= 4);
+    fixture.tracker.update(snapshot([buildGuest(101)], { clusters: [broken] }));
+    assert.deepEqual(await fixture.readIn(10 * minute), []);
+    fixture.answer = () => failure('unauthorized', 'no', 401);
+    fixture.tracker.update(snapshot(many));
+    assert.ok((await fixture.readIn(5_000)).length <= 4);
   });
 
   it('reads requested guests while disabled, and waits for them', async () => {
-    k.tracker.update(snapshot(many));
-    const requested = k.tracker.ensure([101, 103, 999], 1_500);
+    fixture.tracker.update(snapshot(many));
+    const requested = fixture.tracker.ensure([101, 103, 999], 1_500);
     await settle();
     await requested;
-    assert.deepEqual(await k.readIn(0), ['/nodes/pve1/qemu/101/config', '/nodes/pve1/qemu/103/config']);
-    assert.deepEqual(k.known, [101, 103]);
-    await k.tracker.ensure([101, 103], 1_500);
-    assert.deepEqual(await k.readIn(minute), []);
-    assert.ok(k.maxRunning <= 5);
+    assert.deepEqual(await fixture.readIn(0), ['/nodes/pve1/qemu/101/config', '/nodes/pve1/qemu/103/config']);
+    assert.deepEqual(fixture.known, [101, 103]);
+    await fixture.tracker.ensure([101, 103], 1_500);
+    assert.deepEqual(await fixture.readIn(minute), []);
+    assert.ok(fixture.maxRunning <= 5);
   });
 
   it('does not wait past the timeout, or for guests that cannot be read', async () => {
-    k.answer = () => never;
-    k.tracker.update(snapshot(many));
+    fixture.answer = () => never;
+    fixture.tracker.update(snapshot(many));
     let isOver = false;
-    const requested = k.tracker.ensure([101], 1_500).then(() => {
+    const requested = fixture.tracker.ensure([101], 1_500).then(() => {
       isOver = true;
     });
-    await k.clock.advance(1_400);
+    await fixture.clock.advance(1_400);
     assert.equal(isOver, false);
-    await k.clock.advance(200);
+    await fixture.clock.advance(200);
     await requested;
     const off = new Fixture();
     off.tracker.update(snapshot([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
@@ -282,17 +282,17 @@ describe('local resource tracking', () => {
   });
 
   it('notifies once per batch, and not after disposal', async () => {
-    k.enable();
-    k.tracker.update(snapshot(many));
-    await k.clock.advance(minute);
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    await fixture.clock.advance(minute);
     // One notification when all are read. Until then, the polling rounds pick up partial results.
-    assert.equal(k.changes, 1);
-    const before = k.changes;
-    k.tracker.invalidate([101]);
-    k.dispose();
-    await k.clock.advance(60 * minute);
-    assert.equal(k.changes, before);
-    assert.equal(k.clock.pendingTimers, 0);
+    assert.equal(fixture.changes, 1);
+    const before = fixture.changes;
+    fixture.tracker.invalidate([101]);
+    fixture.dispose();
+    await fixture.clock.advance(60 * minute);
+    assert.equal(fixture.changes, before);
+    assert.equal(fixture.clock.pendingTimers, 0);
   });
 });
 
@@ -304,23 +304,23 @@ describe('local resource tracking across many clusters', () => {
     ] as const) {
       const pace = new GuestReadThrottle(() => load);
       const all = Array.from({ length: 20 }, () => new Fixture(pace));
-      for (const k of all) {
-        k.tracker.update(snapshot(many));
-        k.enable();
+      for (const fixture of all) {
+        fixture.tracker.update(snapshot(many));
+        fixture.enable();
       }
-      for (const k of all) await k.readIn(1_000);
+      for (const fixture of all) await fixture.readIn(1_000);
       let read = 0;
-      for (const k of all) read += (await k.readIn(1_000)).length;
+      for (const fixture of all) read += (await fixture.readIn(1_000)).length;
       assert.ok(Math.abs(read - perSecond) <= 20, `${read} in a second`);
-      for (const k of all) k.dispose();
+      for (const fixture of all) fixture.dispose();
     }
   });
 });
 
 describe('replication polling', () => {
   it('runs every few minutes while enabled, and ignores disabled or removed jobs', async () => {
-    const k = new Fixture();
-    k.answer = (path) =>
+    const fixture = new Fixture();
+    fixture.answer = (path) =>
       path === '/cluster/replication'
         ? [
             { id: '101-0', guest: '101', target: 'pve3', schedule: '*/15', type: 'local' },
@@ -330,20 +330,20 @@ describe('replication polling', () => {
             { id: 'odd', guest: 'x', target: 'pve2' },
           ]
         : { digest: '' };
-    k.tracker.update(snapshot([buildGuest(101)]));
-    assert.equal(k.tracker.known.replicas, null);
-    k.enable();
-    await k.clock.advance(11 * minute);
-    assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 3);
-    assert.deepEqual([...(k.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
-    k.answer = () => failure('httpError', 'no', 500);
-    await k.clock.advance(11 * minute);
-    assert.deepEqual([...(k.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
-    k.dispose();
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    assert.equal(fixture.tracker.known.replicas, null);
+    fixture.enable();
+    await fixture.clock.advance(11 * minute);
+    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 3);
+    assert.deepEqual([...(fixture.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    fixture.answer = () => failure('httpError', 'no', 500);
+    await fixture.clock.advance(11 * minute);
+    assert.deepEqual([...(fixture.tracker.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
+    fixture.dispose();
   });
 
   it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
-    const k = new Fixture();
+    const fixture = new Fixture();
     const state = (vmid: number, fail_count: number) => ({
       id: `${vmid}-0`,
       guest: vmid,
@@ -357,12 +357,12 @@ describe('replication polling', () => {
       '/nodes/pve1/replication': [state(101, 2), state(102, 0)],
       '/nodes/pve2/replication': [state(103, 1)],
     };
-    k.answer = (path) => answers[path] ?? { digest: '' };
-    k.enable();
-    k.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
+    fixture.answer = (path) => answers[path] ?? { digest: '' };
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
     const failing = async () => {
-      await k.clock.advance(6 * minute);
-      return k.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
+      await fixture.clock.advance(6 * minute);
+      return fixture.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
     };
     assert.deepEqual(await failing(), [
       ['101-0', null],
@@ -373,58 +373,58 @@ describe('replication polling', () => {
     assert.deepEqual(await failing(), [['103-0', null]]);
     const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.tracker.update(snapshot(guests, { nodes }));
+    fixture.tracker.update(snapshot(guests, { nodes }));
     assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
-    k.tracker.update(snapshot(guests));
+    fixture.tracker.update(snapshot(guests));
     answers['/nodes/pve2/replication'] = [];
     assert.deepEqual(await failing(), []);
-    k.dispose();
+    fixture.dispose();
   });
 
   it('reports no failures only after every node has responded', async () => {
-    const k = new Fixture();
+    const fixture = new Fixture();
     const answers: Record<string, unknown> = {
       '/cluster/replication': [101, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
       '/nodes/pve1/replication': [],
       '/nodes/pve2/replication': failure('timeout', 'no answer'),
     };
-    k.answer = (path) => answers[path] ?? { digest: '' };
+    fixture.answer = (path) => answers[path] ?? { digest: '' };
     const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
-    k.enable();
-    k.tracker.update(snapshot(guests, { nodes: [buildNode('pve1', { online: false })] }));
-    k.tracker.update(snapshot(guests));
-    await k.clock.advance(minute);
-    assert.equal(k.tracker.known.failed, null);
+    fixture.enable();
+    fixture.tracker.update(snapshot(guests, { nodes: [buildNode('pve1', { online: false })] }));
+    fixture.tracker.update(snapshot(guests));
+    await fixture.clock.advance(minute);
+    assert.equal(fixture.tracker.known.failed, null);
     answers['/nodes/pve2/replication'] = [];
-    await k.clock.advance(6 * minute);
-    assert.deepEqual(k.tracker.known.failed, []);
-    k.dispose();
+    await fixture.clock.advance(6 * minute);
+    assert.deepEqual(fixture.tracker.known.failed, []);
+    fixture.dispose();
   });
 
   it('returns the jobs without waiting for their states, which it reads a few nodes at a time', async () => {
-    const k = new Fixture();
+    const fixture = new Fixture();
     const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
-    k.answer = (path) =>
+    fixture.answer = (path) =>
       path === '/cluster/replication'
         ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
         : never;
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
-    k.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
-    const requested = k.tracker.ensure([], 1_500);
+    fixture.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
+    const requested = fixture.tracker.ensure([], 1_500);
     await settle();
     await requested;
-    assert.equal(k.tracker.known.replicas?.size, 12);
-    assert.equal(k.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
-    k.dispose();
+    assert.equal(fixture.tracker.known.replicas?.size, 12);
+    assert.equal(fixture.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
+    fixture.dispose();
   });
 
   it('leaves the jobs unknown if they cannot be read', async () => {
-    const k = new Fixture();
-    k.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
-    k.tracker.update(snapshot([buildGuest(101)]));
-    await k.tracker.ensure([101], 1_000);
-    assert.equal(k.tracker.known.replicas, null);
-    assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 1);
-    k.dispose();
+    const fixture = new Fixture();
+    fixture.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    await fixture.tracker.ensure([101], 1_000);
+    assert.equal(fixture.tracker.known.replicas, null);
+    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 1);
+    fixture.dispose();
   });
 });

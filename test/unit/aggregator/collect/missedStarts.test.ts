@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
-import { MissedStarts } from '../../../../src/aggregator/collect/missedStarts.ts';
+import { MissedStartDetector } from '../../../../src/aggregator/collect/missedStarts.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import type { MissingRight } from '../../../../src/contract/model/missingRight.ts';
@@ -48,9 +48,9 @@ async function missed(
       }));
     },
   });
-  const starts = new MissedStarts(cache);
+  const starts = new MissedStartDetector(cache);
   cache.setEnabled(true);
-  starts.note({
+  starts.update({
     ...emptyRecords(),
     clusters: [buildCluster('prod', { missingRights })],
     nodes: ['pve1', 'pve2'].map((name) => buildNode(name, { uptimeS })),
@@ -111,9 +111,9 @@ describe('missed start detection', () => {
         return Promise.resolve({ digest: 'x' });
       },
     });
-    const starts = new MissedStarts(cache);
+    const starts = new MissedStartDetector(cache);
     const see = (uptimeS: number): void =>
-      starts.note({
+      starts.update({
         ...emptyRecords(),
         clusters: [buildCluster()],
         nodes: [buildNode('pve1', { uptimeS })],

@@ -149,7 +149,7 @@ describe('an address of another cluster', () => {
       endpointId,
       url: 'https://h:8006',
       tls: 'verified' as const,
-      locksOut: false,
+      canLockAccount: false,
       reader,
     });
     const endpoints = new EndpointSet([slot(right, 1), slot(proxmox, 2)], new FakeClock());

@@ -3,7 +3,7 @@ import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCo
 import { AdaptivePollInterval } from '../../../../src/aggregator/collect/pollPace.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeProxmox, readerOver } from './harness.ts';
+import { FakeProxmox, createReader } from './harness.ts';
 
 describe('the poll interval', () => {
   /** Returns the interval after each round, given the CPU load during it. */
@@ -16,7 +16,7 @@ describe('the poll interval', () => {
       const { intervalMs } = interval;
       await clock.advance(intervalMs);
       busyMs += share * intervalMs;
-      interval.note();
+      interval.update();
       seen.push(interval.intervalMs);
     }
     return seen;
@@ -35,7 +35,7 @@ describe('the poll interval', () => {
     const clock = new FakeClock();
     const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, busyMs: null });
     await clock.advance(60_000);
-    interval.note();
+    interval.update();
     assert.deepEqual([interval.intervalMs, interval.load], [5_000, 0]);
   });
 });
@@ -45,7 +45,7 @@ describe('many clusters', () => {
     const clock = new FakeClock();
     const proxmoxes = Array.from({ length: 20 }, () => new FakeProxmox());
     const collector = createFleetCollector({
-      readers: proxmoxes.map((proxmox, index) => readerOver([proxmox], clock, `c${index}`)),
+      readers: proxmoxes.map((proxmox, index) => createReader([proxmox], clock, `c${index}`)),
       clock,
       logger: nullLogger,
       random: () => 0.5,
@@ -69,7 +69,7 @@ describe('duplicate clusters', () => {
     const clock = new FakeClock();
     const collector = createFleetCollector({
       // Both have the same address.
-      readers: ['a', 'b'].map((key) => readerOver([new FakeProxmox()], clock, key)),
+      readers: ['a', 'b'].map((key) => createReader([new FakeProxmox()], clock, key)),
       clock,
       logger: nullLogger,
       random: () => 0.5,

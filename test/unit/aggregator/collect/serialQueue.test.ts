@@ -6,14 +6,14 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 describe('SerialQueue', () => {
   it('sends requests one at a time', async () => {
     const clock = new FakeClock();
-    const gate = new SerialQueue(100, clock);
-    let out = 0;
+    const queue = new SerialQueue(100, clock);
+    let inFlight = 0;
     let peak = 0;
     const calls = Array.from({ length: 4 }, () =>
-      gate.run(async () => {
-        peak = Math.max(peak, ++out);
+      queue.run(async () => {
+        peak = Math.max(peak, ++inFlight);
         await delay(clock, 20);
-        out -= 1;
+        inFlight -= 1;
       }),
     );
     await clock.advance(80);
@@ -24,17 +24,17 @@ describe('SerialQueue', () => {
 
   it('waits only briefly for a hanging request, and not for a failed one', async () => {
     const clock = new FakeClock();
-    const gate = new SerialQueue(100, clock);
+    const queue = new SerialQueue(100, clock);
     const answered: string[] = [];
-    const call = (name: string) => gate.run(async () => void answered.push(name));
-    void gate.run(() => new Promise(() => undefined));
+    const call = (name: string) => queue.run(async () => void answered.push(name));
+    void queue.run(() => new Promise(() => undefined));
     void call('first');
     void call('second');
     await clock.advance(99);
     assert.deepEqual(answered, []);
     await clock.advance(1);
     assert.deepEqual(answered, ['first', 'second']);
-    const failing = gate.run(() => Promise.reject(new Error('reset')));
+    const failing = queue.run(() => Promise.reject(new Error('reset')));
     const third = call('third');
     await assert.rejects(failing);
     await third;
@@ -43,13 +43,13 @@ describe('SerialQueue', () => {
 
   it('waits longer for a request that is typically slow', async () => {
     const clock = new FakeClock();
-    const gate = new SerialQueue(100, clock);
+    const queue = new SerialQueue(100, clock);
     const sent: number[] = [];
     const startMs = clock.monotonicMs();
-    const call = (tookMs: number, usualMs: number | null) =>
-      gate.run(() => {
+    const call = (durationMs: number, usualMs: number | null) =>
+      queue.run(() => {
         sent.push(clock.monotonicMs() - startMs);
-        return delay(clock, tookMs);
+        return delay(clock, durationMs);
       }, usualMs);
     const calls = [call(250, 200), call(90, null), call(90, null), call(5_000, 250), call(10, null)];
     await clock.advance(10_000);

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { CollectedCluster, FakeProxmox, failure, readerOver, rowsOf } from './harness.ts';
+import { CollectedCluster, FakeProxmox, failure, createReader, rowsOf } from './harness.ts';
 
 const hourMs = 3_600_000;
 
 function fleet() {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
-  const reader = readerOver([proxmox], clock);
+  const reader = createReader([proxmox], clock);
   const collector = createFleetCollector({
     readers: [reader],
     clock,
@@ -53,7 +53,7 @@ describe('after the system clock is set back by an hour, the collector', () => {
   it('probes a failed endpoint after the normal backoff', async () => {
     const clock = new FakeClock();
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
-    const { endpoints } = readerOver([first, second], clock);
+    const { endpoints } = createReader([first, second], clock);
     second.dead = failure('hostNotFound');
     await endpoints.probeOthers(true, 'n1');
     clock.set(-hourMs);

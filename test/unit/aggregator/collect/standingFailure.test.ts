@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import type { FleetError } from '../../../../src/contract/model/fleetError.ts';
 import type { HttpFailureCode } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { CollectedCluster, FakeProxmox, failure, type ListPath, readerOver, rowsOf } from './harness.ts';
+import { CollectedCluster, FakeProxmox, failure, type ListPath, createReader, rowsOf } from './harness.ts';
 
 /** Failures that can affect a single list, for example through a proxy rule. */
-const ofOneList: readonly HttpFailureCode[] = [
+const listFailures: readonly HttpFailureCode[] = [
   'timeout',
   'connectionReset',
   'invalidJson',
@@ -13,7 +13,7 @@ const ofOneList: readonly HttpFailureCode[] = [
   'unauthorized',
   'redirected',
 ];
-const ofTheAddress: readonly HttpFailureCode[] = [
+const connectionFailures: readonly HttpFailureCode[] = [
   'connectionRefused',
   'hostNotFound',
   'unreachable',
@@ -21,39 +21,39 @@ const ofTheAddress: readonly HttpFailureCode[] = [
   'tlsFingerprintMismatch',
 ];
 
-async function turns(): Promise<void> {
+async function flush(): Promise<void> {
   await new FakeClock().advance(0);
 }
 
 describe('a list that fails', () => {
-  for (const code of ofOneList) {
+  for (const code of listFailures) {
     it(`with ${code} does not affect the other lists`, async () => {
       const proxmox = new FakeProxmox();
-      const reader = readerOver([proxmox]);
+      const reader = createReader([proxmox]);
       proxmox.lists['/cluster/ha/rules'] = failure(code);
       assert.equal((await reader.read('haRules')).state, 'failed');
-      await turns();
+      await flush();
       assert.equal(reader.clusterFailure, null);
       assert.equal((await reader.read('haRules')).state, 'failed');
-      await turns();
+      await flush();
       assert.equal(reader.clusterFailure, null);
       assert.equal((await reader.read('status')).state, 'read');
     });
 
     it(`with ${code} fails the cluster if another list fails too`, async () => {
       const proxmox = new FakeProxmox();
-      const reader = readerOver([proxmox]);
+      const reader = createReader([proxmox]);
       proxmox.dead = failure(code);
       await reader.read('haRules');
-      await turns();
+      await flush();
       assert.equal(reader.clusterFailure?.code, code);
     });
   }
 
-  for (const code of ofTheAddress) {
+  for (const code of connectionFailures) {
     it(`with ${code} fails the cluster immediately`, async () => {
       const proxmox = new FakeProxmox();
-      const reader = readerOver([proxmox]);
+      const reader = createReader([proxmox]);
       proxmox.dead = failure(code);
       await reader.read('haRules');
       assert.equal(reader.clusterFailure?.code, code);
@@ -63,7 +63,7 @@ describe('a list that fails', () => {
 
   it('no longer fails the cluster after any response', async () => {
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox]);
+    const reader = createReader([proxmox]);
     proxmox.dead = failure('timeout');
     await Promise.all([reader.read('status'), reader.read('haStatus')]);
     assert.equal(reader.clusterFailure?.code, 'timeout');
@@ -74,15 +74,15 @@ describe('a list that fails', () => {
 
   it('with a rejected credential fails the cluster only if the status or version is rejected too', async () => {
     const proxmox = new FakeProxmox();
-    const reader = readerOver([proxmox]);
+    const reader = createReader([proxmox]);
     for (const path of ['/cluster/ha/rules', '/cluster/ha/groups'] as const satisfies ListPath[])
       proxmox.lists[path] = failure('unauthorized', 'no', 401);
     await Promise.all([reader.read('haRules'), reader.read('haGroups')]);
-    await turns();
+    await flush();
     assert.equal(reader.clusterFailure, null);
     proxmox.lists['/version'] = failure('unauthorized', 'no', 401);
     await reader.read('haRules');
-    await turns();
+    await flush();
     assert.equal((reader.clusterFailure as FleetError | null)?.code, 'unauthorized');
   });
 

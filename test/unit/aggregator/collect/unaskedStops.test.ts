@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { UnaskedStops } from '../../../../src/aggregator/collect/unaskedStops.ts';
-import type { SeenTask } from '../../../../src/aggregator/history/historyStore.ts';
+import { UnexpectedStopDetector } from '../../../../src/aggregator/collect/unaskedStops.ts';
+import type { ClusterTask } from '../../../../src/aggregator/history/historyStore.ts';
 import { buildGuest } from '../../../support/fleetBuilders.ts';
 
 const stopMs = 1_000_000_000;
-const task = (type: string, vmid: number | null, over: Partial<SeenTask> = {}): SeenTask => ({
+const task = (type: string, vmid: number | null, over: Partial<ClusterTask> = {}): ClusterTask => ({
   upid: `UPID:${type}:${vmid}`,
   type,
   node: 'pve1',
@@ -17,8 +17,8 @@ const task = (type: string, vmid: number | null, over: Partial<SeenTask> = {}): 
 });
 
 /** Returns a detector that saw two running guests, of which 101 then stopped. */
-function stopped(): UnaskedStops {
-  const stops = new UnaskedStops();
+function stopped(): UnexpectedStopDetector {
+  const stops = new UnexpectedStopDetector();
   const other = buildGuest(102);
   stops.observe([buildGuest(101), other], stopMs - 10_000, stopMs - 10_000);
   stops.observe([buildGuest(101, { status: 'stopped' }), other], stopMs, stopMs);
@@ -26,7 +26,7 @@ function stopped(): UnaskedStops {
 }
 
 describe('unexpected stops', () => {
-  const foundWith = (...tasks: SeenTask[]) => {
+  const foundWith = (...tasks: ClusterTask[]) => {
     const stops = stopped();
     stops.evaluate(tasks, stopMs + 20_000);
     return stops.list.map(({ vmid }) => vmid);
@@ -44,7 +44,7 @@ describe('unexpected stops', () => {
   it('are not delayed when the clock is set back', () => {
     const stops = stopped();
     const hourMs = 3_600_000;
-    stops.move(-hourMs);
+    stops.shift(-hourMs);
     stops.evaluate([], stopMs - hourMs + 20_000);
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs - hourMs }]);
   });
@@ -60,7 +60,7 @@ describe('unexpected stops', () => {
 
   it('exclude guests of a node that was shut down, however long it was offline', () => {
     const minuteMs = 60_000;
-    const stops = new UnaskedStops();
+    const stops = new UnexpectedStopDetector();
     const see = (status: string, agoMs: number): void =>
       stops.observe([buildGuest(101, { status })], stopMs - agoMs, stopMs - agoMs);
     see('running', 31 * minuteMs);
@@ -75,9 +75,9 @@ describe('unexpected stops', () => {
 
   describe("during a backup job on the guest's node", () => {
     const job = task('vzdump', null, { startMs: stopMs - 3_600_000, endMs: null });
-    let stops: UnaskedStops;
+    let stops: UnexpectedStopDetector;
     beforeEach(() => {
-      stops = new UnaskedStops();
+      stops = new UnexpectedStopDetector();
     });
     const see = (afterS: number, status: string, lock: string | null = null): number => {
       const nowMs = stopMs + afterS * 1_000;
@@ -116,8 +116,8 @@ describe('unexpected stops', () => {
 
   describe('during a gap in polling', () => {
     const hourMs = 3_600_000;
-    const night = (...tasks: SeenTask[]) => {
-      const stops = new UnaskedStops();
+    const night = (...tasks: ClusterTask[]) => {
+      const stops = new UnexpectedStopDetector();
       stops.observe([buildGuest(101)], stopMs - 9 * hourMs, stopMs - 9 * hourMs);
       stops.observe([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
       stops.evaluate(tasks, stopMs + 20_000);
@@ -139,7 +139,7 @@ describe('unexpected stops', () => {
   });
 
   it('include guests that did not return with their node, but not those that were already stopped', () => {
-    const stops = new UnaskedStops();
+    const stops = new UnexpectedStopDetector();
     const off = buildGuest(102, { status: 'stopped' });
     stops.observe([buildGuest(101), off], 0, 0);
     stops.observe([buildGuest(101, { status: 'unknown' }), off], 1, 1);

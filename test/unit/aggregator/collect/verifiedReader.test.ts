@@ -4,7 +4,7 @@ import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReade
 import type { ListResult } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { FakeProxmox, failure, healthyLists, never, readerOver, rowsOf } from './harness.ts';
+import { FakeProxmox, failure, healthyLists, never, createReader, rowsOf } from './harness.ts';
 
 /** Creates a reader over a cluster with one endpoint per node and no polling. */
 function cluster() {
@@ -16,7 +16,7 @@ function cluster() {
     for (const row of rowsOf(proxmox.lists['/nodes'])) row.told_by = name;
     return proxmox;
   });
-  const raw = readerOver(nodes, clock);
+  const raw = createReader(nodes, clock);
   return { clock, nodes, raw, reader: new VerifiedReader(raw, clock) };
 }
 
@@ -119,7 +119,7 @@ describe('VerifiedReader', () => {
   it('rejects an address that now leads to another cluster', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = new VerifiedReader(readerOver([proxmox], clock), clock);
+    const reader = new VerifiedReader(createReader([proxmox], clock), clock);
     await reader.read('haResources');
     proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
     await clock.advance(2_000);

@@ -45,7 +45,7 @@ function harness() {
   const clock = new FakeClock();
   const written: Written[] = [];
   const sockets: FakeSocket[] = [];
-  const answers: Record<string, unknown> = {
+  const responses: Record<string, unknown> = {
     '/cluster/resources?type=vm': [
       { type: 'lxc', vmid: 201, node: 'n1', name: 'dns', status: 'running' },
       { type: 'qemu', vmid: 105, node: 'n1', name: 'db', status: 'running' },
@@ -59,12 +59,12 @@ function harness() {
     '/nodes/n1/qemu/105/config?current=1': { name: 'db' },
   };
   const state = {
-    answers,
+    answers: responses,
     /** While set, Proxmox fails to open consoles with this error. */
     rejection: null as HttpFailure | null,
     /** Opening a console waits for this promise. */
     opening: Promise.resolve(),
-    isJournalAway: false,
+    isJournalDown: false,
     allowsWrites: true,
   };
   const cluster = {
@@ -72,9 +72,9 @@ function harness() {
     endpointIds: [1],
     api: {
       get: async (path: string) => {
-        const answer = state.answers[path];
-        if (answer instanceof Error) throw answer;
-        return answer;
+        const response = state.answers[path];
+        if (response instanceof Error) throw response;
+        return response;
       },
     },
   } as unknown as IntentCluster;
@@ -112,7 +112,7 @@ function harness() {
         written.push({ action, result, message: message ?? null });
       },
       async event({ action, result, message }) {
-        if (state.isJournalAway) throw new Error('the store is unreachable');
+        if (state.isJournalDown) throw new Error('the store is unreachable');
         written.push({ action, result, message: message ?? null });
       },
     },
@@ -191,9 +191,9 @@ describe('opening consoles', () => {
   it('closes a console whose client never connects', async () => {
     const { clock, service, sockets, written } = harness();
     const { console_id } = await service.open({ vmid: 201 }, mira);
-    assert.ok(service.awaits(console_id, 'k1') && !service.awaits(console_id, 'k2'));
+    assert.ok(service.isJoinableBy(console_id, 'k1') && !service.isJoinableBy(console_id, 'k2'));
     await clock.advance(10_000);
-    assert.ok(!service.awaits(console_id, 'k1'));
+    assert.ok(!service.isJoinableBy(console_id, 'k1'));
     assert.ok(sockets[0]?.closedWith !== null);
     assert.deepEqual(written.at(-1), {
       action: 'console_close',
@@ -207,26 +207,26 @@ describe('opening consoles', () => {
 
   it('closes a console whose client stops responding', async () => {
     const { clock, service, written } = harness();
-    const visitor = new FakeSocket();
-    service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
-    visitor.emit('pong');
+    const client = new FakeSocket();
+    service.join((await service.open({ vmid: 201 }, mira)).console_id, client as unknown as WebSocket);
+    client.emit('pong');
     await clock.advance(30_000);
-    assert.deepEqual([visitor.pings, visitor.isTerminated], [2, false]);
+    assert.deepEqual([client.pings, client.isTerminated], [2, false]);
     await clock.advance(30_000);
-    assert.ok(visitor.isTerminated);
+    assert.ok(client.isTerminated);
     assert.equal(written.at(-1)?.action, 'console_close');
   });
 
   it('closes the consoles of a cluster when writes are disabled', async () => {
     const { clock, service, state, sockets, written } = harness();
-    const visitor = new FakeSocket();
-    service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
+    const client = new FakeSocket();
+    service.join((await service.open({ vmid: 201 }, mira)).console_id, client as unknown as WebSocket);
     await clock.advance(5_000);
-    assert.equal(visitor.closedWith, null);
+    assert.equal(client.closedWith, null);
     state.allowsWrites = false;
     clock.set(-3_600_000);
     await clock.advance(5_000);
-    assert.deepEqual(visitor.closedWith, [4002, consoleProxyMessages.writesDisabled()]);
+    assert.deepEqual(client.closedWith, [4002, consoleProxyMessages.writesDisabled()]);
     assert.ok(sockets[0]?.closedWith !== null);
     assert.equal(
       written.at(-1)?.message,
@@ -261,11 +261,11 @@ describe('opening consoles', () => {
   it('journals the end of a session once the store recovers', async () => {
     const { clock, service, state, written } = harness();
     await service.open({ vmid: 201 }, mira);
-    state.isJournalAway = true;
+    state.isJournalDown = true;
     service.endConsolesOfKey('k1');
     await clock.advance(15_000);
     assert.ok(!written.some(({ action }) => action === 'console_close'));
-    state.isJournalAway = false;
+    state.isJournalDown = false;
     await clock.advance(10_000);
     assert.equal(
       written.at(-1)?.message,

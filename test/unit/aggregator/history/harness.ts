@@ -100,7 +100,7 @@ export class RecordedFleet {
       buildDelta(this.#seq, diff.upserted, diff.removed, { serverTimeMs: this.clock.now() }),
     );
     await settle();
-    await this.recorder.settle();
+    await this.recorder.flush();
   }
 
   /** Returns all stored events, oldest first. */

@@ -29,13 +29,13 @@ describe('KeyRing', () => {
   let reads: number;
   let ring: KeyRing;
   let clock: FakeClock;
-  let noted: string[];
+  let recorded: string[];
 
   beforeEach(async () => {
     stored = [storedOf(mira)];
     reads = 0;
     clock = new FakeClock();
-    noted = [];
+    recorded = [];
     ring = new KeyRing({
       keys: {
         list: async () => {
@@ -44,8 +44,8 @@ describe('KeyRing', () => {
           return stored;
         },
         find: async (id) => stored.find((one) => one.id === id) ?? null,
-        noteUse: async (ids) => {
-          noted.push(...ids);
+        recordUse: async (ids) => {
+          recorded.push(...ids);
         },
       },
       clock,
@@ -66,8 +66,8 @@ describe('KeyRing', () => {
       // Every second key has the ID of an existing key.
       mintKey(index % 2 === 0 ? mira.id : undefined),
     );
-    const answers = await Promise.all(wrong.map(({ key }, index) => ring.verify(key, index % 3 === 0)));
-    assert.ok(answers.every((answer) => answer === null));
+    const results = await Promise.all(wrong.map(({ key }, index) => ring.verify(key, index % 3 === 0)));
+    assert.ok(results.every((result) => result === null));
     assert.equal(reads, 1);
   });
 
@@ -98,7 +98,7 @@ describe('KeyRing', () => {
     clock.set(-3_600_000);
     await ring.verify(mira.key, false);
     await rounds(31);
-    assert.deepEqual(noted, [mira.id]);
+    assert.deepEqual(recorded, [mira.id]);
   });
 
   it('finds a key that another process created during a reload', async () => {
@@ -106,9 +106,9 @@ describe('KeyRing', () => {
     await Promise.resolve();
     await Promise.resolve();
     assert.equal(reads, 1, 'the first reload is in progress');
-    const made = mintKey();
-    stored = [...stored, storedOf(made)];
-    assert.equal((await ring.verify(made.key, false))?.id, made.id);
+    const created = mintKey();
+    stored = [...stored, storedOf(created)];
+    assert.equal((await ring.verify(created.key, false))?.id, created.id);
     assert.equal(await first, null);
   });
 });

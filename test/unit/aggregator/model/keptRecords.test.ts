@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type BuildContext, emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
-import { applyRound, emptyParts, type RoundAnswers } from '../../../../src/aggregator/model/clusterParts.ts';
+import { applyRound, emptyParts, type RoundResults } from '../../../../src/aggregator/model/clusterParts.ts';
 import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
 import type { CachedLocalResources } from '../../../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
@@ -148,14 +148,14 @@ describe('reused records', () => {
       let parts = emptyParts;
       let records = emptyRecords();
       for (let round = 1; round <= 30; round += 1) {
-        const answers: Record<string, unknown> = {};
+        const results: Record<string, unknown> = {};
         for (const name of ['status', 'resources', 'haStatus', 'haResources', 'haGroups'] as const) {
           const list = readPveList(name, structuredClone(world.lists[name]), known[name]);
           assert.ok(list);
           Object.assign(known, { [name]: list.parsed });
-          answers[name] = list;
+          results[name] = list;
         }
-        parts = applyRound(parts, answers as RoundAnswers, round);
+        parts = applyRound(parts, results as RoundResults, round);
         const context: BuildContext = {
           key: 'prod',
           nowMs: round,
@@ -173,9 +173,9 @@ describe('reused records', () => {
           metadata: emptyMetadata,
           localResources: { entries: world.localResources, replicas: world.replicas },
         };
-        const anew = buildRecords(parts, context, remembered(records));
+        const rebuilt = buildRecords(parts, context, remembered(records));
         const next = buildRecords(parts, context, records);
-        assert.deepEqual(next, anew, `seed ${seed}, round ${round}`);
+        assert.deepEqual(next, rebuilt, `seed ${seed}, round ${round}`);
         const { upserted } = diffRecords(records, next) ?? { upserted: emptyRecords() };
         const announced = fleetListNames.flatMap((name) => upserted[name].map(({ id }) => id));
         assert.deepEqual(announced.sort(), changesBetween(records, next).sort());

@@ -51,7 +51,7 @@ describe('a guest that a user stops in Proxmox', () => {
       config,
       collector,
       openFleet: (onProgress) =>
-        fleetAccess(collector, [{ key: 'prod', endpoints: { getAside: get } }], onProgress),
+        fleetAccess(collector, [{ key: 'prod', endpoints: { getWithoutFailover: get } }], onProgress),
       openClient: () => openNetBox(config, () => new Uint8Array()),
       clock,
       logger: nullLogger,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterPaths } from '../../../../src/aggregator/clusterPaths.ts';
+import type { ClusterApiClient } from '../../../../src/aggregator/clusterPaths.ts';
 import { GuestPoller } from '../../../../src/aggregator/netbox/guestWatch.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
@@ -7,7 +7,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
 /** Polls one cluster with this many nodes, each with one VM, and records the requests and results. */
-function startPoller(nodeCount: number, get: ClusterPaths['get']) {
+function startPoller(nodeCount: number, get: ClusterApiClient['get']) {
   const clock = new FakeClock();
   const requests: string[] = [];
   const seen: Guest[] = [];
@@ -18,7 +18,7 @@ function startPoller(nodeCount: number, get: ClusterPaths['get']) {
     nodes: names.map((name) => buildNode(name)),
     guests: names.map((node, index) => buildGuest(101 + index, { node, status: 'running' })),
   };
-  const paths = (key: string): ClusterPaths => ({
+  const paths = (key: string): ClusterApiClient => ({
     key,
     get: (path) => {
       requests.push(path);
@@ -26,7 +26,7 @@ function startPoller(nodeCount: number, get: ClusterPaths['get']) {
     },
   });
   const poller = new GuestPoller({
-    collector: { readers: [{ key: 'prod' } as never], records: () => records, paths },
+    collector: { readers: [{ key: 'prod' } as never], records: () => records, apiClient: paths },
     clock,
     onPoll: (guests) => seen.push(...guests),
   });

@@ -36,32 +36,32 @@ export function fleetError(message: string, change: Partial<FleetError> = {}): F
 }
 
 /** The result of a list: a state, or the rows that Proxmox sends. */
-type Answer =
+type FakeResult =
   | Exclude<ListResult, { state: 'read' }>
   | { readonly state: 'read'; readonly rows: readonly RawRow[]; readonly malformed?: number };
 
-export const read = (...rows: RawRow[]): Answer => ({ state: 'read', rows });
+export const read = (...rows: RawRow[]): FakeResult => ({ state: 'read', rows });
 export const failed = (message: string, change: Partial<FleetError> = {}): ListResult => ({
   state: 'failed',
   error: fleetError(message, change),
 });
 
-type Answers = Partial<Record<ClusterList, Answer | Promise<Answer>>>;
+type FakeResults = Partial<Record<ClusterList, FakeResult | Promise<FakeResult>>>;
 
 /** A cluster with lists that the test defines. Omitted lists are empty. */
 export class FakeReader implements ClusterReader {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
   readonly calls: ClusterList[] = [];
-  answers: Answers;
+  results: FakeResults;
   /** Returned for every list. */
-  listTiming: ListTiming = { usualMs: null, slowFailure: null, underWayMs: null };
+  listTiming: ListTiming = { typicalMs: null, slowFailure: null, inFlightMs: null };
   /** `null` falls back to the key. With `'never'`, the name does not resolve. */
   pveName: string | null | 'never';
 
-  constructor(key: string, answers: Answers = {}, addresses: readonly EndpointAddress[] = []) {
+  constructor(key: string, results: FakeResults = {}, addresses: readonly EndpointAddress[] = []) {
     this.key = key;
-    this.answers = answers;
+    this.results = results;
     this.addresses = addresses;
     this.pveName = key;
   }
@@ -77,9 +77,9 @@ export class FakeReader implements ClusterReader {
 
   async read<List extends ClusterList>(list: List): Promise<ListResult<List>> {
     this.calls.push(list);
-    const answer = (await this.answers[list]) ?? read();
-    if (answer.state !== 'read') return answer;
-    return readingOf(list, [...answer.rows, ...new Array(answer.malformed ?? 0).fill(null)]);
+    const result = (await this.results[list]) ?? read();
+    if (result.state !== 'read') return result;
+    return readingOf(list, [...result.rows, ...new Array(result.malformed ?? 0).fill(null)]);
   }
 }
 
@@ -159,7 +159,7 @@ export class FakeCollector implements FleetCollector {
     return Promise.resolve();
   }
 
-  noteTasks(clusterKey: string): void {
+  recordTasks(clusterKey: string): void {
     this.calls.push(`noteTasks ${clusterKey}`);
   }
 
@@ -168,7 +168,7 @@ export class FakeCollector implements FleetCollector {
     return Promise.resolve(this.detail);
   }
 
-  paths(): null {
+  apiClient(): null {
     return null;
   }
 

@@ -29,7 +29,7 @@ const detail: GuestDetail = {
 
 describe('fleet routes', () => {
   it('refresh stale data before returning the snapshot', async () => {
-    const { ask, collector } = startTestServer([], { maxAgeMs: 3_000, fleetWaitMs: 700 });
+    const { ask, collector } = startTestServer([], { maxAgeMs: 3_000, fleetTimeoutMs: 700 });
     const reply = await ask('/fleet');
     assert.equal(reply.status, 200);
     assert.ok(fleetSnapshotSchema.safeParse(reply.body).success);

@@ -55,7 +55,7 @@ describe('proxbox-api HA routes', () => {
   });
 
   it('appends an error row to an incomplete status', async () => {
-    const status = lab().answers.haStatus;
+    const status = lab().results.haStatus;
     assert.ok(status !== undefined && 'rows' in status);
     const entries = new FakeReader('entries', { haStatus: { ...status, malformed: 2 } });
     const rows = new FakeReader('rows', { haStatus: read(...status.rows, { type: 7, sid: 'vm:101' }) });
@@ -94,7 +94,7 @@ describe('proxbox-api HA routes', () => {
 
   it('returns resources without runtime state, and an error, if only the status failed', async () => {
     const reader = lab();
-    reader.answers.haStatus = failed('no route');
+    reader.results.haStatus = failed('no route');
     const { ask } = startTestServer([reader]);
     const { body } = await ask('/proxmox/cluster/ha/summary');
     const summary = body as Record<string, Row[]>;
@@ -122,7 +122,7 @@ describe('proxbox-api HA routes', () => {
 
   it('treats the unused HA model as empty, not as an error', async () => {
     const reader = lab();
-    reader.answers.haGroups = { state: 'movedToRules' };
+    reader.results.haGroups = { state: 'movedToRules' };
     const { ask } = startTestServer([reader]);
     const summary = (await ask('/proxmox/cluster/ha/summary')).body as Record<string, Row[]>;
     assert.deepEqual(summary.groups, []);
@@ -141,7 +141,7 @@ describe('proxbox-api HA routes', () => {
   for (const [list, path, section] of sections) {
     it(`omits a cluster whose ${section} failed and keeps the others`, async () => {
       const broken = lab();
-      broken.answers[list] = failed('boom');
+      broken.results[list] = failed('boom');
       const healthy = new FakeReader('edge', { [list]: read({ sid: 'vm:1', group: 'g', rule: 'r' }) });
       const { ask } = startTestServer([broken, healthy]);
       const { status, body } = await ask(path);
@@ -157,8 +157,8 @@ describe('proxbox-api HA routes', () => {
 
   it('lists the sections with malformed rows in the summary', async () => {
     const reader = lab();
-    reader.answers.haResources = { state: 'read', rows: [{ sid: 'vm:100' }], malformed: 1 };
-    reader.answers.haRules = read({ rule: 'a' }, { rule: 5 });
+    reader.results.haResources = { state: 'read', rows: [{ sid: 'vm:100' }], malformed: 1 };
+    reader.results.haRules = read({ rule: 'a' }, { rule: 5 });
     const { ask } = startTestServer([reader]);
     const summary = (await ask('/proxmox/cluster/ha/summary')).body as Record<string, Row[]>;
     assert.deepEqual(
@@ -273,7 +273,7 @@ describe('proxbox-api HA routes', () => {
 
     it('returns the row if only the status of its cluster failed', async () => {
       const reader = managed('a', 'vm:100');
-      reader.answers.haStatus = failed('boom');
+      reader.results.haStatus = failed('boom');
       const { ask } = startTestServer([reader]);
       const row = (await ask(`${byVm}/100`)).body as Row;
       assert.deepEqual([row.sid, row.node], ['vm:100', null]);
@@ -338,9 +338,9 @@ describe('proxbox-api HA routes', () => {
 
     it('waits longer for a cluster that is typically slow', async () => {
       const wan = new FakeReader('wan');
-      wan.listTiming = { usualMs: 1_500, slowFailure: null, underWayMs: null };
+      wan.listTiming = { typicalMs: 1_500, slowFailure: null, inFlightMs: null };
       let answer: (value: ReturnType<typeof read>) => void = () => undefined;
-      wan.answers.haStatus = new Promise((resolve) => {
+      wan.results.haStatus = new Promise((resolve) => {
         answer = resolve;
       });
       const { ask, clock } = startTestServer([wan, lab()]);
@@ -368,7 +368,7 @@ describe('proxbox-api HA routes', () => {
         [2_000, 0],
       ] as const) {
         const underWayMs = waitedMs === 0 ? null : waitedMs;
-        hanging.listTiming = { usualMs: 20, slowFailure: null, underWayMs };
+        hanging.listTiming = { typicalMs: 20, slowFailure: null, inFlightMs: underWayMs };
         const pending = ask('/proxmox/cluster/ha/status');
         await reachWait();
         await clock.advance(leftMs);
@@ -384,7 +384,7 @@ describe('proxbox-api HA routes', () => {
     it('does not wait for the retry of a slow failure', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const slowFailure = fleetError('no answer within 5000 ms');
-      hanging.listTiming = { usualMs: 20, slowFailure, underWayMs: null };
+      hanging.listTiming = { typicalMs: 20, slowFailure, inFlightMs: null };
       const { ask, clock } = startTestServer([hanging, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(rows[0]?.status, 'error: no answer within 5000 ms');
@@ -394,7 +394,7 @@ describe('proxbox-api HA routes', () => {
 
     it('waits for that retry if no other cluster is selected', async () => {
       const back = new FakeReader('back', { haStatus: read({ id: 'quorum', type: 'quorum', status: 'OK' }) });
-      back.listTiming = { usualMs: 20, slowFailure: fleetError('was away'), underWayMs: null };
+      back.listTiming = { typicalMs: 20, slowFailure: fleetError('was away'), inFlightMs: null };
       const { ask } = startTestServer([back, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status?name=back')).body as Row[];
       assert.deepEqual(
@@ -436,7 +436,7 @@ describe('proxbox-api HA routes', () => {
       const { ask } = startTestServer([back, lab()]);
       const first = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(first[0]?.status, 'error: connection refused');
-      back.answers.haStatus = read({ id: 'quorum', type: 'quorum', status: 'OK' });
+      back.results.haStatus = read({ id: 'quorum', type: 'quorum', status: 'OK' });
       const second = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(second[0]?.status, 'OK');
     });
@@ -445,7 +445,7 @@ describe('proxbox-api HA routes', () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       hanging.pveName = 'never';
       const slowFailure = fleetError('no answer within 5000 ms');
-      hanging.listTiming = { usualMs: 20, slowFailure, underWayMs: null };
+      hanging.listTiming = { typicalMs: 20, slowFailure, inFlightMs: null };
       const { ask, clock } = startTestServer([hanging]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
@@ -472,16 +472,16 @@ describe('proxbox-api HA routes', () => {
       await ask('/proxmox/cluster/ha/status');
       await ask('/proxmox/cluster/ha/status');
       assert.equal(warnings, 1);
-      down.answers.haStatus = read();
+      down.results.haStatus = read();
       await ask('/proxmox/cluster/ha/status');
-      down.answers.haStatus = failed('refused');
+      down.results.haStatus = failed('refused');
       await ask('/proxmox/cluster/ha/status');
       assert.equal(warnings, 2);
     });
 
     it('keeps the lists that a slow cluster has already returned', async () => {
       const half = lab();
-      half.answers.haRules = never;
+      half.results.haRules = never;
       const { ask, clock } = startTestServer([half, new FakeReader('edge')]);
       const pending = ask('/proxmox/cluster/ha/summary');
       await reachWait();

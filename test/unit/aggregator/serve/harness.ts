@@ -52,7 +52,7 @@ export function startTestServer(
     history: {
       store: memoryHistory(1_000),
       config: { retentionDays: 30, maxRows: 1_000, readAlways: false },
-      settle: () => Promise.resolve(),
+      flush: () => Promise.resolve(),
       dispose: () => Promise.resolve(),
     },
     keys: createConfiguredKeys([configuredKey(testKey)]),

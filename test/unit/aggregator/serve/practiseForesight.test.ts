@@ -9,7 +9,7 @@ import { buildCluster, buildGuest, buildNode, buildResource } from '../../../sup
 const nodes = ['pve1', 'pve2', 'pve3'];
 
 /** Starts the warm-up for a cluster of this size, and records its predictions. */
-function practiceOver(resourceCount: number) {
+function warmUpWith(resourceCount: number) {
   const clock = new FakeClock();
   const changed = new Emitter<FleetDelta>();
   const head = { schemaVersion: 1, epoch: 'e', seq: 1, serverTimeMs: 0 };
@@ -23,7 +23,7 @@ function practiceOver(resourceCount: number) {
     guests: Array.from({ length: resourceCount }, (_, at) => buildGuest(100 + at)),
   };
   const runs: string[] = [];
-  const practice = warmUpPrediction(
+  const warmUp = warmUpPrediction(
     { onDidChange: changed.event, records: () => records },
     clock,
     (snapshot, lost) => {
@@ -32,12 +32,12 @@ function practiceOver(resourceCount: number) {
     },
   );
   const read = (): void => changed.fire({ ...head, upserted: records, removed: [] });
-  return { clock, asked: runs, practice, read };
+  return { clock, asked: runs, practice: warmUp, read };
 }
 
 describe('prediction warm-up', () => {
   it('runs a few small predictions on a large cluster, asynchronously and only once', async () => {
-    const { clock, asked: runs, read } = practiceOver(1_000);
+    const { clock, asked: runs, read } = warmUpWith(1_000);
     read();
     assert.deepEqual(runs, [], 'publishing the records is not delayed');
     await clock.advance(0);
@@ -49,11 +49,11 @@ describe('prediction warm-up', () => {
   });
 
   it('is skipped for small clusters and stops on disposal', async () => {
-    const small = practiceOver(299);
+    const small = warmUpWith(299);
     small.read();
     await small.clock.advance(0);
     assert.deepEqual(small.asked, []);
-    const large = practiceOver(300);
+    const large = warmUpWith(300);
     large.read();
     large.practice.dispose();
     await large.clock.advance(0);

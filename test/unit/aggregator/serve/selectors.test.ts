@@ -86,7 +86,7 @@ describe('endpoint selectors', () => {
     });
   });
 
-  const misfits: [string, string][] = [
+  const invalidQueries: [string, string][] = [
     [`endpoint_ids=${'1,'.repeat(128)}`, 'endpoint_ids'],
     [`proxmox_endpoint_ids=${'9'.repeat(256)}`, 'proxmox_endpoint_ids'],
     [`name=${'x'.repeat(256)}`, 'name'],
@@ -96,7 +96,7 @@ describe('endpoint selectors', () => {
     ['port=65536', 'port'],
     ['port=http', 'port'],
   ];
-  for (const [query, field] of misfits) {
+  for (const [query, field] of invalidQueries) {
     it(`${query.slice(0, 30)}… returns a 422 that names ${field} without echoing the value`, async () => {
       const reply = await server().ask(`${status}?${query}`);
       assert.equal(reply.status, 422);
@@ -105,7 +105,7 @@ describe('endpoint selectors', () => {
         detail.map(({ loc }) => loc),
         [['query', field]],
       );
-      for (const finding of detail) assert.deepEqual(Object.keys(finding), ['type', 'loc', 'msg']);
+      for (const issue of detail) assert.deepEqual(Object.keys(issue), ['type', 'loc', 'msg']);
       const value = query.split('=')[1] ?? '';
       if (value.length > 5) assert.ok(!reply.text.includes(value));
     });

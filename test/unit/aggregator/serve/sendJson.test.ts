@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
-import { jsonPieces } from '../../../../src/aggregator/serve/jsonPieces.ts';
+import { jsonChunks } from '../../../../src/aggregator/serve/jsonPieces.ts';
 import { acceptsGzip } from '../../../../src/aggregator/serve/sendJson.ts';
-import { snapshotText } from '../../../../src/aggregator/serve/snapshotText.ts';
+import { serializeSnapshot } from '../../../../src/aggregator/serve/snapshotText.ts';
 import { buildGuest, buildSnapshot } from '../../../support/fleetBuilders.ts';
 import { FakeReader, read } from './fakeCollector.ts';
 import { startTestServer, testKey } from './harness.ts';
@@ -13,12 +13,12 @@ describe('a serialized snapshot', () => {
   it('round-trips for any number of records', () => {
     for (const count of [0, 1, 199, 200, 201, 400, 450]) {
       const snapshot = buildSnapshot({ guests: guests.slice(0, count) });
-      assert.deepEqual(JSON.parse([...snapshotText(snapshot)].join('')), snapshot);
+      assert.deepEqual(JSON.parse([...serializeSnapshot(snapshot)].join('')), snapshot);
     }
   });
 
   it('comes in chunks of a few hundred records', () => {
-    const pieces = [...snapshotText(buildSnapshot({ guests }))];
+    const pieces = [...serializeSnapshot(buildSnapshot({ guests }))];
     assert.ok(pieces.length >= 3);
     assert.ok(Math.max(...pieces.map(({ length }) => length)) < 200_000);
   });
@@ -45,7 +45,7 @@ describe('a chunked JSON response', () => {
   ];
   for (const [what, body] of bodies)
     it(`equals JSON.stringify: ${what}`, () => {
-      assert.equal([...jsonPieces(body)].join(''), JSON.stringify(body));
+      assert.equal([...jsonChunks(body)].join(''), JSON.stringify(body));
     });
 
   it('is streamed, so that a large fleet does not block other requests', async () => {
@@ -56,7 +56,7 @@ describe('a chunked JSON response', () => {
       headers: { 'x-proxbox-api-key': testKey },
     });
     assert.equal(headers['content-length'], undefined);
-    const pieces = [...jsonPieces(JSON.parse(payload))];
+    const pieces = [...jsonChunks(JSON.parse(payload))];
     assert.equal(pieces.join(''), payload);
     assert.ok(payload.length > 5_000_000);
     assert.ok(Math.max(...pieces.map(({ length }) => length)) < 600_000);

@@ -7,26 +7,26 @@ const hour = 3_600_000;
 describe('StoreClock', () => {
   let machine: FakeClock;
   let database: FakeClock;
-  let tookMs: number;
+  let roundTripMs: number;
   let clock: StoreClock;
 
   beforeEach(() => {
     machine = new FakeClock();
     database = new FakeClock(machine.now() + hour);
-    tookMs = 0;
+    roundTripMs = 0;
     clock = new StoreClock(machine, async () => {
-      await machine.advance(tookMs / 2);
-      await database.advance(tookMs / 2);
+      await machine.advance(roundTripMs / 2);
+      await database.advance(roundTripMs / 2);
       const now = database.now();
-      await machine.advance(tookMs / 2);
-      await database.advance(tookMs / 2);
+      await machine.advance(roundTripMs / 2);
+      await database.advance(roundTripMs / 2);
       return now;
     });
   });
 
   it('follows the database regardless of the system clock', async () => {
-    tookMs = 400;
-    await clock.renew();
+    roundTripMs = 400;
+    await clock.sync();
     assert.equal(clock.now(), database.now());
     await machine.advance(5_000);
     machine.set(-2 * hour);
@@ -34,35 +34,35 @@ describe('StoreClock', () => {
   });
 
   it("follows a change of the database's clock", async () => {
-    await clock.renew();
+    await clock.sync();
     database.set(-hour);
-    await clock.renew();
+    await clock.sync();
     assert.equal(clock.now(), database.now());
   });
 
   it('ignores a slow response once it is synchronized', async () => {
-    await clock.renew();
-    tookMs = 10_000;
+    await clock.sync();
+    roundTripMs = 10_000;
     database.set(hour);
-    await clock.renew();
+    await clock.sync();
     assert.equal(clock.now(), database.now() - hour);
   });
 
   it('keeps running while the database is unreachable', async () => {
-    let isAway = false;
+    let isDown = false;
     clock = new StoreClock(machine, () =>
-      isAway ? Promise.reject(new Error('away')) : Promise.resolve(database.now()),
+      isDown ? Promise.reject(new Error('away')) : Promise.resolve(database.now()),
     );
-    await clock.renew();
-    isAway = true;
+    await clock.sync();
+    isDown = true;
     await machine.advance(1_000);
-    await assert.rejects(clock.renew(), /away/);
+    await assert.rejects(clock.sync(), /away/);
     assert.equal(clock.now(), database.now() + 1_000);
   });
 
   it('uses the system clock for SQLite', async () => {
     clock = new StoreClock(machine, null);
-    await clock.renew();
+    await clock.sync();
     machine.set(hour);
     assert.equal(clock.now(), machine.now());
   });
