@@ -31,7 +31,7 @@ const onPage =
 
 /** Returns an operation's manifest entries by list name. Menus hide operations that do not apply to a row. */
 function entriesOf(operation: GuestOperation): Readonly<Record<string, Entry>> {
-  const { title, icon, command, menu, takes, stops } = declarationOf(operation);
+  const { title, icon, command, menu, options: takes, warning: stops } = declarationOf(operation);
   const prompts = stops !== null || Object.values(takes).some(({ isOptional }) => isOptional !== true);
   return {
     commands: {

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts';
-import type { ActorOfKey } from './changes/intentActor.ts';
+import type { ActorLookup } from './changes/intentActor.ts';
 import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './identity/apiKeys.ts';
 import { issuerOf, issuersOf } from './identity/keyMakers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
@@ -9,7 +9,7 @@ export function createActorOfKey(
   configured: readonly ConfiguredKey[],
   keys: Pick<KeyRepository, 'list'>,
   clock: Clock,
-): ActorOfKey {
+): ActorLookup {
   const find = async (id: string): Promise<Omit<KeyIdentity, 'id'> | null> => {
     const configuredKey = configured.find((_key, index) => configuredKeyId(index) === id);
     if (configuredKey !== undefined) return { ...configuredKey, issuedBy: null, issuers: [] };
@@ -19,16 +19,16 @@ export function createActorOfKey(
       ? null
       : { ...stored, issuedBy: issuerOf(stored), issuers: issuersOf(stored, all) };
   };
-  const actorOfKey: ActorOfKey = async (keyId, actor) => {
+  const actorOfKey: ActorLookup = async (keyId, actor) => {
     const key = await find(keyId);
     if (key?.actor !== actor) return null;
     return {
       actor,
       keyId,
-      keyMadeBy: key.issuedBy,
-      keyMakers: key.issuers,
+      keyIssuer: key.issuedBy,
+      keyIssuers: key.issuers,
       has: (permission) => key.permissions.some((granted) => granted === permission),
-      renewed: () => actorOfKey(keyId, actor),
+      refresh: () => actorOfKey(keyId, actor),
     };
   };
   return actorOfKey;

@@ -5,7 +5,7 @@ import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
 import { isSameActor } from './actorNames.ts';
 import { createActorOfKey } from './actorOfKey.ts';
-import { timeOfCluster } from './changes/clusterTime.ts';
+import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
@@ -219,7 +219,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
 /** Returns the current time of the first cluster that reports it. */
 async function firstTime(clusters: readonly IntentCluster[]): Promise<number | null> {
   const reported = clusters.map(async ({ api }) => {
-    const timeMs = await timeOfCluster(api);
+    const timeMs = await readClusterTime(api);
     if (timeMs === null) throw new Error('not reported');
     return timeMs;
   });
@@ -251,7 +251,7 @@ async function openWriteSide(
     store,
     journal: store.audit,
     settings: readIntentSettings(store.settings, config.approvals),
-    mayAct: async (actor, permissions) => {
+    hasAnyPermission: async (actor, permissions) => {
       const usable = (await store.keys.list()).filter((key) => isUsable(key, clock.now()));
       return [...config.apiKeys, ...usable].some(
         (key) =>
@@ -260,12 +260,12 @@ async function openWriteSide(
       );
     },
     clock,
-    actorOfKey: createActorOfKey(config.apiKeys, store.keys, clock),
+    findActorByKey: createActorOfKey(config.apiKeys, store.keys, clock),
     renewClock: () => clock.sync(),
     logger,
     owner: store.processId,
-    isStoreAway: isStoreUnreachable,
-    ...(taskPollIntervalMs === undefined ? {} : { taskPauseMs: taskPollIntervalMs }),
+    isStoreUnavailable: isStoreUnreachable,
+    ...(taskPollIntervalMs === undefined ? {} : { taskPollMs: taskPollIntervalMs }),
     ...(taskTimeoutMs === undefined ? {} : { taskTimeoutMs }),
   });
   const consoles = new ConsoleService({

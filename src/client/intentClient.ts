@@ -82,7 +82,7 @@ export interface IntentClient {
     request: {
       readonly runUuid: string;
       readonly steps: readonly OperateStep[];
-      readonly atOnce?: number;
+      readonly concurrency?: number;
       /** The `node` of the drain plan that the steps come from. */
       readonly drainNode?: string;
     },
@@ -152,7 +152,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
         deadlineMs: longDeadlineMs,
       }),
-    operate: (cluster, { runUuid, steps, atOnce, drainNode }) =>
+    operate: (cluster, { runUuid, steps, concurrency: atOnce, drainNode }) =>
       call(operateRoutes.operate, {
         body: {
           cluster,

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
 import { eventually } from '../service/harness.ts';
-import { type IntentService, startIntentService, switchOn } from '../service/intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
 import { clientOf } from '../support/clusterClient.ts';
 import type { Figure } from './figure.ts';
 
@@ -17,7 +17,7 @@ export async function measureOperate(): Promise<Figure[]> {
   if (cluster === undefined) throw new Error('the simulator has a cluster');
   const proxmox = clientOf(cluster);
   try {
-    await switchOn(service);
+    await enableWrites(service);
     const [through, direct]: [number[], number[]] = [[], []];
     for (let round = 0; round < rounds; round += 1) {
       const verb = guest.verbs[round % 2];

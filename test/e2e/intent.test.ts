@@ -6,7 +6,7 @@ import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
 import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
@@ -125,7 +125,7 @@ describe('changing guests with two-person approval', function () {
     await choose(/lab/);
     await type(messagePattern(changeTextMessages.enableWritesTitle), 'yes');
     await workbench.quickInput().getByText(changeTextMessages.phraseMismatch()).waitFor({ timeout: waitMs });
-    await type(messagePattern(changeTextMessages.enableWritesTitle), writesPhrase);
+    await type(messagePattern(changeTextMessages.enableWritesTitle), enableWritesPhrase);
     await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
     await workbench.runCommand('Proxbox: Plan');
     await textWith(await planFrame(), inOrder(applyButton));

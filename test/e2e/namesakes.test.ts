@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
@@ -40,7 +40,7 @@ describe('the demo next to a real cluster with the same name', function () {
     await workbench.choose(inOrder(demoLab));
     await workbench.answerBox(
       messagePattern(changeTextMessages.enableWritesTitle, { connection: 'Demo' }),
-      writesPhrase,
+      enableWritesPhrase,
     );
     await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }));
     await planNew(inOrder(demoLab), demoLab);

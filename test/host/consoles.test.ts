@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
@@ -50,7 +50,7 @@ describe('consoles in a real extension host', () => {
     const active = parts.services.registry.active.get('consoles');
     await active?.intent.changeSettings({
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     await (await parts.write.load()).poller.refresh();

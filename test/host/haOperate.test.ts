@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operationLabels } from '../../src/domain/text/verbWords.ts';
 import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
@@ -26,7 +26,7 @@ describe('HA operations in a real extension host', () => {
       'showInformationMessage',
       () => undefined,
       () =>
-        typing(writesPhrase, async () => {
+        typing(enableWritesPhrase, async () => {
           await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:ha.lab');
         }),
     );

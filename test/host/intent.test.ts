@@ -4,7 +4,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
@@ -252,13 +252,13 @@ describe('intent documents in a real extension host', () => {
 
     await assert.rejects(
       intent.changeSettings({ netbox_to_proxmox_enabled: true }),
-      messagePattern(storeMessages.confirmationMissing, { phrase: writesPhrase }),
+      messagePattern(storeMessages.confirmationMissing, { phrase: enableWritesPhrase }),
     );
     await answering(
       'showInformationMessage',
       () => undefined,
       async () =>
-        typing(writesPhrase, async () =>
+        typing(enableWritesPhrase, async () =>
           vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:intent.lab'),
         ),
     );

@@ -6,7 +6,7 @@ import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
@@ -253,7 +253,7 @@ describe("an operator's day", function () {
   };
 
   it('handles node maintenance, an HA error and an approved rollback entirely in the extension', async () => {
-    await command('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: writesPhrase });
+    await command('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: enableWritesPhrase });
     await changeMemory();
     await clearError();
     await rollBackByTwo();

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { operationNames } from '../../src/contract/operate/verbs.ts';
 import { armHa, findLeftoverTags, removeRun } from './support/cleanup.ts';
 import { Lab } from './support/lab.ts';
@@ -77,7 +77,7 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
   try {
     await lab.aggregator.ok('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: settings.clusterName, allow_writes: true }],
     });
     await runFilesConcurrently(filesIn('guests').filter(isSelected), lab, options);

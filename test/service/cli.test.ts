@@ -8,7 +8,7 @@ import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { configFileMessages } from '../../src/aggregator/configFileMessages.ts';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { TunnelProxy } from '../support/tunnelProxy.ts';
@@ -317,7 +317,7 @@ apiKeys:
         };
         const writesOn = {
           netbox_to_proxmox_enabled: true,
-          netbox_to_proxmox_typed_confirmation: writesPhrase,
+          netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
           endpoints: [{ cluster: 'lab', allow_writes: true }],
         };
         assert.equal(await post('PATCH', '/intent/settings', writesOn), 200);

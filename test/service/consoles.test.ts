@@ -15,7 +15,7 @@ import { RfbVisitor } from '../support/consoles/rfbVisitor.ts';
 import { SocketReader, statusOf, typed } from '../support/consoles/socketReader.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { request, until } from './harness.ts';
-import { type Answer, type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
+import { type Answer, type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
 
 /** A container, a VM with a graphical console, a stopped VM, and a VM that gets a serial port. */
 const [container, machine, stopped, serial] = [201, 101, 150, 110];
@@ -67,7 +67,7 @@ describe('consoles of guests and nodes', () => {
   it('opens no console while writes are disabled', async () => {
     const { status, body } = await open({ vmid: container });
     assert.deepEqual([status, body.reason], [403, 'writes_disabled']);
-    await switchOn(service, ['lab', 'edge']);
+    await enableWrites(service, ['lab', 'edge']);
   });
 
   it('opens a container terminal, and journals its start and end but no input', async () => {

@@ -3,7 +3,7 @@ import type { DrainPlan } from '../../src/contract/operate/drain.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 import { runOf, worldOf } from './sentToProxmox.ts';
 
 const node = 'pve1';
@@ -13,7 +13,7 @@ describe('draining a node with 40 guests', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
   });
   after(() => service.stop());
 
@@ -40,11 +40,11 @@ describe('draining a node with 40 guests', () => {
     assert.equal(steps.length, guestsOnNode);
     assert.deepEqual(new Set(steps.filter(({ verb: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)), bound);
 
-    const toDo = steps.flatMap(({ verb: operation, vmid, target }): OperateStep[] => {
+    const pendingSteps = steps.flatMap(({ verb: operation, vmid, target }): OperateStep[] => {
       if (operation === 'migrate') return [{ verb: operation, vmid, options: { target } }];
       return operation === 'shutdown' ? [{ verb: operation, vmid }] : [];
     });
-    const changeRequest = runOf(service, toDo, { atOnce: 2 });
+    const changeRequest = runOf(service, pendingSteps, { concurrency: 2 });
     let maxConcurrent = 0;
     const step = service.simulator.world.onDidChange;
     service.simulator.world.onDidChange = () => {
@@ -56,9 +56,9 @@ describe('draining a node with 40 guests', () => {
     };
     assert.equal((await service.request('mira', 'POST', changeRequest.route, changeRequest.body)).status, 202);
     await service.opened[0]?.runsEnded();
-    const ends = await eventually(changeRequest.ends, (found) => found !== null);
+    const results = await eventually(changeRequest.results, (found) => found !== null);
     assert.deepEqual(
-      ends?.filter(({ outcome }) => outcome !== 'done').map(({ message }) => message),
+      results?.filter(({ outcome }) => outcome !== 'done').map(({ message }) => message),
       [],
     );
     assert.equal(maxConcurrent, 2);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 import { runOf, worldOf } from './sentToProxmox.ts';
 
 /** An operation for which Proxmox starts no task, and how to check its effect. */
-interface Noted {
+interface TasklessCase {
   readonly cluster: 'lab' | 'prod';
   readonly step: OperateStep;
   /** Prepares the cluster for the operation. */
@@ -14,7 +14,7 @@ interface Noted {
 }
 
 /** The ways in which a call without a task can end. */
-const ends = {
+const results = {
   succeeds: null,
   'is rejected for a missing privilege': { kind: 'refuse', status: 403, error: 'Permission check failed' },
   'is rejected with an error': { kind: 'refuse', error: 'got timeout' },
@@ -23,18 +23,18 @@ const ends = {
 
 describe('the result of every operation on nodes, HA groups, HA rules and the HA stack', () => {
   let service: IntentService;
-  let noted: Readonly<Record<string, Noted>>;
+  let cases: Readonly<Record<string, TasklessCase>>;
   before(async () => {
-    service = await startIntentService({ clusters: ['lab', 'prod'], taskPauseMs: 50 });
-    await switchOn(service, ['lab', 'prod']);
-    noted = everyNote(service);
+    service = await startIntentService({ clusters: ['lab', 'prod'], taskPollMs: 50 });
+    await enableWrites(service, ['lab', 'prod']);
+    cases = tasklessCases(service);
   });
   after(() => service.stop());
 
-  for (const [end, fault] of Object.entries(ends))
-    it(`is reported correctly when the call ${end}`, async () => {
-      const wrong: string[] = [];
-      for (const [what, { cluster, step, prepare, isDone }] of Object.entries(noted)) {
+  for (const [result, fault] of Object.entries(results))
+    it(`is reported correctly when the call ${result}`, async () => {
+      const mismatches: string[] = [];
+      for (const [label, { cluster, step, prepare, isDone }] of Object.entries(cases)) {
         await prepare();
         const { faults } = service.simulator.world.cluster(cluster).workers;
         const board = service.simulator.faults.get(cluster);
@@ -43,18 +43,18 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         const changeRequest = runOf(service, [step], { cluster });
         await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
         await service.opened[0]?.runsEnded();
-        const [reported] = (await eventually(changeRequest.ends, (found) => found !== null)) ?? [];
+        const [reported] = (await eventually(changeRequest.results, (found) => found !== null)) ?? [];
         board?.set({ kind: 'none' });
-        assert.deepEqual(faults.list, [], what);
+        assert.deepEqual(faults.list, [], label);
         const desired = isDone() ? 'done' : 'refused';
         if (reported?.outcome !== desired || isDone() !== (fault === null || fault === 'lostReply'))
-          wrong.push(`${what}: ${reported?.outcome} (${reported?.message}), and it is ${desired}`);
+          mismatches.push(`${label}: ${reported?.outcome} (${reported?.message}), and it is ${desired}`);
       }
-      assert.deepEqual(wrong, []);
+      assert.deepEqual(mismatches, []);
     });
 }).timeout(120_000);
 
-function everyNote(service: IntentService): Readonly<Record<string, Noted>> {
+function tasklessCases(service: IntentService): Readonly<Record<string, TasklessCase>> {
   const [lab, prod] = [worldOf(service, 'lab'), worldOf(service, 'prod')];
   const node = lab.nodes.get('pve3');
   assert.ok(node);
@@ -76,10 +76,10 @@ function everyNote(service: IntentService): Readonly<Record<string, Noted>> {
   const ruleOptions = { type: 'node-affinity', resources: ['vm:1021'], nodes: [{ name: 'px-05' }] };
   const disarmed = (): boolean => prod.store.managerStatus?.disarm?.state === 'disarmed';
   const disarm = async (isDesired: boolean): Promise<void> => {
-    const { behaviour } = service.simulator.world.cluster('prod');
+    const { behaviour: behavior } = service.simulator.world.cluster('prod');
     if (disarmed() === isDesired) return;
-    if (isDesired) behaviour.disarm('freeze', Date.now());
-    else behaviour.arm(Date.now());
+    if (isDesired) behavior.disarm('freeze', Date.now());
+    else behavior.arm(Date.now());
     await until(
       () => disarmed() === isDesired && (isDesired || prod.store.managerStatus?.disarm === undefined),
     );

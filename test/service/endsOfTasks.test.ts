@@ -2,22 +2,22 @@ import assert from 'node:assert/strict';
 import type { Outcome } from '../../src/contract/intent/outcome.ts';
 import type { TaskFault } from '../../src/simulator/faults/taskFault.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
-import { type ChangeRequest, type Reported, type Sent, sentForGuests, type Truth } from './sentToProxmox.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { type ChangeRequest, type Reported, type CallCase, guestCallCases, type ActualState } from './sentToProxmox.ts';
 
 /** The outcomes that may be reported for each actual state. */
-const fitting: Readonly<Record<Truth, readonly Outcome[]>> = {
+const allowedOutcomes: Readonly<Record<ActualState, readonly Outcome[]>> = {
   before: ['refused'],
   wanted: ['done', 'done_with_warnings'],
   waiting: ['waits_for_restart'],
   between: ['partly_done'],
 };
 
-interface End {
+interface FaultCase {
   /** `null`: no fault; `lostReply`: the response to the call is dropped. */
   readonly fault: Omit<TaskFault, 'vmid' | 'times'> | 'lostReply' | null;
   /** Selects the calls that this fault applies to. */
-  readonly isFor?: (sent: Sent) => boolean;
+  readonly isFor?: (sent: CallCase) => boolean;
   /** The required outcome, when the state of the guest alone does not determine it. */
   readonly outcome?: Outcome;
   /** Whether Proxmox itself does not know the result. */
@@ -29,9 +29,9 @@ interface End {
   readonly taskTimeoutMs?: number;
 }
 
-const isTask = ({ by }: Sent): boolean => by === 'task';
-const hasTask = ({ by }: Sent): boolean => by === 'task' || by === 'ha';
-const ends: Readonly<Record<string, End>> = {
+const isTask = ({ by }: CallCase): boolean => by === 'task';
+const hasTask = ({ by }: CallCase): boolean => by === 'task' || by === 'ha';
+const results: Readonly<Record<string, FaultCase>> = {
   succeeds: { fault: null, outcome: 'done' },
   'ends with warnings': { fault: { kind: 'warn' }, isFor: isTask, outcome: 'done_with_warnings' },
   'ends with an error': { fault: { kind: 'fail', error: 'storage is not online' }, isFor: hasTask },
@@ -69,60 +69,60 @@ describe('the result of every guest change sent to Proxmox', () => {
   const firstVmid = 3_000;
   afterEach(() => service.stop());
 
-  const endOf = async (changeRequest: ChangeRequest): Promise<Reported> => {
-    const answer = await service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
+  const resultOf = async (changeRequest: ChangeRequest): Promise<Reported> => {
+    const response = await service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
     // A request may stay approved after Proxmox rejected its call.
-    if (answer.status >= 400) return { status: 'failed', outcome: 'refused', message: answer.text };
+    if (response.status >= 400) return { status: 'failed', outcome: 'refused', message: response.text };
     await service.opened[0]?.runsEnded();
-    const [reported] = (await eventually(changeRequest.ends, (ends) => ends !== null)) ?? [];
+    const [reported] = (await eventually(changeRequest.results, (results) => results !== null)) ?? [];
     assert.ok(reported);
     return reported;
   };
 
   let earlier: Promise<unknown> = Promise.resolve();
-  const inTurn = (work: () => Promise<Reported>): Promise<Reported> => {
-    const mine = earlier.then(work);
-    earlier = mine;
-    return mine;
+  const serialized = (work: () => Promise<Reported>): Promise<Reported> => {
+    const result = earlier.then(work);
+    earlier = result;
+    return result;
   };
 
   for (const [
-    end,
+    result,
     { fault, isFor = () => true, outcome, isUnknown = false, taskTimeoutMs = 120_000 },
-  ] of Object.entries(ends))
-    it(`is reported correctly when the call ${end}`, async () => {
-      service = await startIntentService({ taskPauseMs: 50, taskTimeoutMs, callDeadlineMs: 60_000 });
-      await switchOn(service);
-      const cases = Object.entries(sentForGuests(service))
-        .filter(([, one]) => isFor(one))
-        .map(([what, one], index) => ({ what, one, vmid: firstVmid + index }));
-      await Promise.all(cases.map(({ one, vmid: own }) => one.prepare(own)));
+  ] of Object.entries(results))
+    it(`is reported correctly when the call ${result}`, async () => {
+      service = await startIntentService({ taskPollMs: 50, taskTimeoutMs, callDeadlineMs: 60_000 });
+      await enableWrites(service);
+      const cases = Object.entries(guestCallCases(service))
+        .filter(([, item]) => isFor(item))
+        .map(([label, item], index) => ({ what: label, one: item, vmid: firstVmid + index }));
+      await Promise.all(cases.map(({ one: item, vmid: own }) => item.prepare(own)));
       const { workers } = service.simulator.world.cluster('lab');
-      const board = service.simulator.faults.get('lab');
-      if (fault === 'lostReply') board?.set({ kind: fault });
+      const faults = service.simulator.faults.get('lab');
+      if (fault === 'lostReply') faults?.set({ kind: fault });
       else if (fault !== null)
         for (const { vmid: own } of cases) workers.faults.add({ ...fault, vmid: own, times: 1 });
-      const wrong = await Promise.all(
-        cases.map(async ({ what, one, vmid: own }) => {
-          const reported = await (one.takesNumber
-            ? inTurn(() => endOf(one.changeRequest(own)))
-            : endOf(one.changeRequest(own)));
-          const truth = one.truth(own);
-          return isTrue(reported, truth)
+      const mismatches = await Promise.all(
+        cases.map(async ({ what: label, one: item, vmid: own }) => {
+          const reported = await (item.usesNextVmid
+            ? serialized(() => resultOf(item.changeRequest(own)))
+            : resultOf(item.changeRequest(own)));
+          const actualState = item.actualState(own);
+          return matchesActual(reported, actualState)
             ? []
-            : [`${what}: ${reported.outcome} (${reported.message}), and it is ${truth}`];
+            : [`${label}: ${reported.outcome} (${reported.message}), and it is ${actualState}`];
         }),
       );
-      board?.set({ kind: 'none' });
-      const unused = workers.faults.list.map(({ vmid: own }) => cases.find((one) => one.vmid === own)?.what);
+      faults?.set({ kind: 'none' });
+      const unused = workers.faults.list.map(({ vmid: own }) => cases.find((item) => item.vmid === own)?.what);
       workers.faults.clear();
-      assert.deepEqual([wrong.flat(), unused], [[], []]);
+      assert.deepEqual([mismatches.flat(), unused], [[], []]);
 
-      function isTrue(reported: Reported, truth: Truth): boolean {
+      function matchesActual(reported: Reported, actualState: ActualState): boolean {
         if (reported.outcome === null) return false;
         if (isUnknown && reported.outcome === 'unknown') return true;
         return (
-          fitting[truth].includes(reported.outcome) && (outcome === undefined || outcome === reported.outcome)
+          allowedOutcomes[actualState].includes(reported.outcome) && (outcome === undefined || outcome === reported.outcome)
         );
       }
     });

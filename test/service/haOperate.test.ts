@@ -5,7 +5,7 @@ import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 const clusters = ['lab', 'prod'] as const;
 type ClusterName = (typeof clusters)[number];
@@ -14,7 +14,7 @@ describe('HA operations on simulated clusters', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService({ clusters });
-    await switchOn(service, clusters);
+    await enableWrites(service, clusters);
   });
   after(() => service.stop());
 
@@ -26,9 +26,9 @@ describe('HA operations on simulated clusters', () => {
   const begin = (cluster: ClusterName, steps: readonly object[], runUuid: string = randomUUID()) =>
     service.request('mira', 'POST', '/operate', { run_uuid: runUuid, cluster, steps });
   const runOf = async (cluster: ClusterName, steps: readonly object[]): Promise<readonly RunItem[]> => {
-    const begun = await begin(cluster, steps);
-    assert.equal(begun.status, 202, begun.text);
-    const { run_uuid: uuid } = begun.body as unknown as IntentRun;
+    const started = await begin(cluster, steps);
+    assert.equal(started.status, 202, started.text);
+    const { run_uuid: uuid } = started.body as unknown as IntentRun;
     const run = await eventually(
       async () => (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
       ({ state }) => state === 'done',
@@ -114,8 +114,8 @@ describe('HA operations on simulated clusters', () => {
       (await service.request('mira', 'GET', '/proxmox/cluster/ha/resources/by-vm/1021')).body.state;
     assert.equal(await state(), 'started');
     for (const requestedState of ['ignored', 'stopped', 'started']) {
-      const end = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: requestedState } });
-      assert.equal(end[0], 'succeeded');
+      const result = await operate('prod', { verb: 'set_ha_state', vmid: 1021, options: { state: requestedState } });
+      assert.equal(result[0], 'succeeded');
       assert.equal(await state(), requestedState);
     }
   });
@@ -173,16 +173,16 @@ describe('HA operations on simulated clusters', () => {
       vmid: 104,
       error: 'no such dongle',
     });
-    const [gaveUp] = await runOf('lab', [setHaState('started')]);
-    assert.equal(gaveUp?.status, 'failed');
-    assert.match(gaveUp?.message ?? '', /no such dongle/);
-    assert.match(gaveUp?.proxmox_upid ?? '', /:qmstart:104:/);
+    const [failedStart] = await runOf('lab', [setHaState('started')]);
+    assert.equal(failedStart?.status, 'failed');
+    assert.match(failedStart?.message ?? '', /no such dongle/);
+    assert.match(failedStart?.proxmox_upid ?? '', /:qmstart:104:/);
     const [status, reason] = await operate('lab', setHaState('started'));
     assert.deepEqual([status, reason], ['failed', 'ha_error']);
     await service.admin('/tasks/faults/clear', {});
-    const wayOut = await runOf('lab', [setHaState('disabled'), setHaState('started')]);
+    const recovery = await runOf('lab', [setHaState('disabled'), setHaState('started')]);
     assert.deepEqual(
-      wayOut.map(({ message }) => message),
+      recovery.map(({ message }) => message),
       [haStepMessages.stateSet({ state: 'disabled' }), haStepMessages.stateSet({ state: 'started' })],
     );
     assert.equal(world('lab').guests.get(104)?.status, 'running');
@@ -259,10 +259,10 @@ describe('HA operations on simulated clusters', () => {
     assert.equal(rules.get('pay')?.comment, undefined);
     const apart = { type: 'resource-affinity', affinity: 'negative', resources: ['vm:1021', 'vm:1040'] };
     assert.deepEqual(await rule('change_ha_rule', 'pay', apart), ['failed', 'other_type']);
-    const nowhere = { ...pinned, nodes: [{ name: 'px-99' }] };
-    assert.deepEqual(await rule('change_ha_rule', 'pay', nowhere), ['failed', 'node_unknown']);
-    const stranger = { ...pinned, resources: ['vm:99999'] };
-    assert.deepEqual(await rule('change_ha_rule', 'pay', stranger), ['failed', 'not_ha_managed']);
+    const unknownNodeResult = { ...pinned, nodes: [{ name: 'px-99' }] };
+    assert.deepEqual(await rule('change_ha_rule', 'pay', unknownNodeResult), ['failed', 'node_unknown']);
+    const unknownResource = { ...pinned, resources: ['vm:99999'] };
+    assert.deepEqual(await rule('change_ha_rule', 'pay', unknownResource), ['failed', 'not_ha_managed']);
     assert.deepEqual(await rule('create_ha_rule', '9 lives', pinned), ['failed', 'name_invalid']);
     const [status, message] = await rule('create_ha_rule', 'twice', pinned);
     assert.equal(status, 'failed');
@@ -303,9 +303,9 @@ describe('HA operations on simulated clusters', () => {
       const rules = (fleet.body as unknown as { rules: { cluster: string; digest: string }[] }).rules;
       return rules.find(({ cluster }) => cluster === 'prod')?.digest;
     };
-    const seen = await eventually(digest, (reported) => reported !== undefined);
+    const observed = await eventually(digest, (reported) => reported !== undefined);
     const options = (comment: string) => ({
-      digest: seen,
+      digest: observed,
       type: 'node-affinity',
       nodes: [{ name: 'px-05' }],
       resources: ['vm:1040'],

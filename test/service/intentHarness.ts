@@ -9,7 +9,7 @@ import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { configFor } from './harness.ts';
 
@@ -58,7 +58,7 @@ export interface IntentServiceOptions {
   /** Default 5,000. */
   readonly callDeadlineMs?: number;
   /** Interval between polls of a task. Default 10. */
-  readonly taskPauseMs?: number;
+  readonly taskPollMs?: number;
   /** How long a task may be unreachable. */
   readonly taskTimeoutMs?: number;
 }
@@ -93,17 +93,17 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
   const opened: OpenedAggregator[] = [];
   const urls: string[] = [];
   for (let index = 0; index < (options.processes ?? 1); index += 1) {
-    const one = await openAggregator({
+    const item = await openAggregator({
       config,
       clock: clockAhead(options.aheadMs?.[index] ?? 0),
       logger: options.logger ?? nullLogger,
       random: () => 0.5,
       allowedHosts: loopbackHosts,
-      taskPollIntervalMs: options.taskPauseMs ?? 10,
+      taskPollIntervalMs: options.taskPollMs ?? 10,
       ...(options.taskTimeoutMs === undefined ? {} : { taskTimeoutMs: options.taskTimeoutMs }),
     });
-    opened.push(one);
-    urls.push(await one.app.listen({ host: '127.0.0.1', port: 0 }));
+    opened.push(item);
+    urls.push(await item.app.listen({ host: '127.0.0.1', port: 0 }));
   }
   const [cluster] = simulator.world.clusters.values();
   const log = simulator.requests.get('lab');
@@ -136,7 +136,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
         .reduce((sum, [, count]) => sum + count, 0),
     guest: (vmid) => cluster?.world.guests.get(vmid),
     async stop() {
-      await Promise.all(opened.map((one) => one.dispose()));
+      await Promise.all(opened.map((item) => item.dispose()));
       await simulator.close();
       rmSync(folder, { recursive: true, force: true });
     },
@@ -148,10 +148,10 @@ function clockAhead(byMs: number): Clock {
 }
 
 /** Enables write access globally and for the given clusters. */
-export async function switchOn(service: IntentService, clusters: readonly string[] = ['lab']): Promise<void> {
+export async function enableWrites(service: IntentService, clusters: readonly string[] = ['lab']): Promise<void> {
   const { status, text } = await service.request('mira', 'PATCH', '/intent/settings', {
     netbox_to_proxmox_enabled: true,
-    netbox_to_proxmox_typed_confirmation: writesPhrase,
+    netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
     endpoints: clusters.map((cluster) => ({ cluster, allow_writes: true })),
   });
   if (status !== 200) throw new Error(text);

@@ -9,7 +9,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 const retag = {
   op: 'update',
@@ -61,21 +61,21 @@ describe('plans, applies and approvals over real sockets', () => {
     (await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs }))
       .body as unknown as PlanReply;
   const apply = async (runUuid: string, planHash: string | null, ...diffs: object[]): Promise<IntentRun> => {
-    const answer = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+    const response = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: runUuid,
       diffs,
       ...(planHash === null ? {} : { plan_hash: planHash }),
     });
-    assert.equal(answer.status, 200, answer.text);
-    return answer.body as unknown as IntentRun;
+    assert.equal(response.status, 200, response.text);
+    return response.body as unknown as IntentRun;
   };
   const request = async (id: number): Promise<DeletionRequest> =>
     (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body as unknown as DeletionRequest;
 
   it('creates and deletes a guest with two people and a complete audit log', async () => {
-    const dry = await plan(retag, create, clone, remove);
+    const dryRun = await plan(retag, create, clone, remove);
     assert.deepEqual(
-      dry.verdicts.map(({ verdict, message }) => [verdict, verdict === 'blocked' ? message : null]),
+      dryRun.verdicts.map(({ verdict, message }) => [verdict, verdict === 'blocked' ? message : null]),
       [
         ['permitted', null],
         ['permitted', null],
@@ -84,10 +84,10 @@ describe('plans, applies and approvals over real sockets', () => {
       ],
     );
     assert.deepEqual(
-      dry.blockers.map(({ code }) => code),
+      dryRun.blockers.map(({ code }) => code),
       ['writes_disabled'],
     );
-    await switchOn(service);
+    await enableWrites(service);
     const planned = await plan(retag, create, clone, remove);
     assert.equal(planned.permitted, true, JSON.stringify(planned.blockers));
 
@@ -119,25 +119,25 @@ describe('plans, applies and approvals over real sockets', () => {
     assert.deepEqual([own.status, own.body.reason], [403, 'self_approval_not_allowed']);
     const early = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     assert.equal(early.status, 409);
-    const wrong = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, {
+    const invalid = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, {
       ...target,
       vmid: 104,
     });
-    assert.deepEqual([wrong.status, wrong.body.reason], [409, 'target_mismatch']);
+    assert.deepEqual([invalid.status, invalid.body.reason], [409, 'target_mismatch']);
     const approved = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
     assert.deepEqual([approved.status, approved.body.state], [200, 'approved']);
     assert.notEqual(service.guest(105), undefined);
     const started = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     assert.equal(started.status, 200, started.text);
-    const ended = await eventually(
+    const finished = await eventually(
       () => request(id),
       ({ state }) => state !== 'executing' && state !== 'approved',
     );
-    assert.equal(ended.state, 'succeeded', String(ended.error));
+    assert.equal(finished.state, 'succeeded', String(finished.error));
     assert.equal(service.guest(105), undefined);
     assert.equal(service.destroys(), 1);
     assert.deepEqual(
-      ended.history.map(({ to_state: state, actor }) => [state, actor]),
+      finished.history.map(({ to_state: state, actor }) => [state, actor]),
       [
         ['pending', 'mira'],
         ['approved', 'tom'],
@@ -162,14 +162,14 @@ describe('plans, applies and approvals over real sockets', () => {
     );
     assert.ok(running);
     const size = Number(/size=(\d+)G/.exec(running.config.get('scsi0') ?? '')?.[1]);
-    const grown = {
+    const resized = {
       op: 'update',
       kind: 'qemu',
       payload: { vmid: running.vmid, disks: [{ key: 'scsi0', size_gib: size + 8 }] },
     };
-    await switchOn(service);
-    const made = { ...clone.payload, vmid: 170, name: 'larger', disk_gb: 100 };
-    const run = await apply('run-1', null, grown, { ...clone, payload: made });
+    await enableWrites(service);
+    const created = { ...clone.payload, vmid: 170, name: 'larger', disk_gb: 100 };
+    const run = await apply('run-1', null, resized, { ...clone, payload: created });
     assert.deepEqual(
       run.results.map(({ outcome, message }) => [outcome, message]),
       [
@@ -182,27 +182,27 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('refuses to apply a plan whose guest has changed since', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     const planned = await plan(retag);
     await apply('other', null, { ...retag, payload: { vmid: 150, node: 'pve1', cores: 8 } });
-    const answer = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+    const response = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
       run_uuid: 'run-1',
       diffs: [retag],
       plan_hash: planned.plan_hash,
     });
-    assert.equal(answer.status, 409, answer.text);
+    assert.equal(response.status, 409, response.text);
     assert.equal((await service.request('mira', 'GET', '/intent/runs/run-1')).status, 404);
   });
 
   it('executes a repeated run only once', async () => {
-    await switchOn(service);
-    const answers = await Promise.all(
+    await enableWrites(service);
+    const responses = await Promise.all(
       Array.from({ length: 5 }, () =>
         service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: 'run-1', diffs: [create] }),
       ),
     );
     assert.deepEqual(
-      answers.map(({ status }) => status),
+      responses.map(({ status }) => status),
       [200, 200, 200, 200, 200],
     );
     const log = service.simulator.requests.get('lab');
@@ -215,7 +215,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('streams the events of a run, and replays them after a reconnect', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     await service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', {
       run_uuid: 'run-1',
       diffs: [create],
@@ -236,7 +236,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('reports a change that fails in Proxmox, and continues with the others', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmcreate', error: 'no space left on device' });
     const run = await apply('run-1', null, create, retag);
     assert.deepEqual(
@@ -248,7 +248,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   const fileAndApprove = async (): Promise<number> => {
-    await switchOn(service);
+    await enableWrites(service);
     const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
@@ -268,8 +268,8 @@ describe('plans, applies and approvals over real sockets', () => {
   it('recovers a destroy whose response was lost without sending it again', async () => {
     const id = await fileAndApprove();
     service.simulator.faults.get('lab')?.set({ kind: 'lostReply', path: '/nodes/pve2/qemu/105' });
-    const ended = await executed(id);
-    assert.equal(ended.state, 'succeeded', String(ended.error));
+    const finished = await executed(id);
+    assert.equal(finished.state, 'succeeded', String(finished.error));
     assert.equal(service.guest(105), undefined);
     assert.equal(service.destroys(), 1);
   });
@@ -277,9 +277,9 @@ describe('plans, applies and approvals over real sockets', () => {
   it('reports a failed destroy with the error from Proxmox', async () => {
     const id = await fileAndApprove();
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmdestroy', error: 'lvremove: in use' });
-    const ended = await executed(id);
-    assert.equal(ended.state, 'failed');
-    assert.match(ended.error ?? '', /lvremove: in use/);
+    const finished = await executed(id);
+    assert.equal(finished.state, 'failed');
+    assert.match(finished.error ?? '', /lvremove: in use/);
     assert.equal(service.destroys(), 1);
   });
 
@@ -290,27 +290,27 @@ describe('plans, applies and approvals over real sockets', () => {
       kind: 'qemu',
       payload: { vmid: 105, node: 'pve2', cores: 3 },
     });
-    const answer = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
-    const ended = await eventually(
+    const response = await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
+    const finished = await eventually(
       () => request(id),
       ({ state }) => state !== 'executing',
     );
-    assert.equal(service.destroys(), 0, `${answer.text} ${ended.state}`);
+    assert.equal(service.destroys(), 0, `${response.text} ${finished.state}`);
     assert.notEqual(service.guest(105), undefined);
-    assert.notEqual(ended.state, 'succeeded');
+    assert.notEqual(finished.state, 'succeeded');
   });
 
   it('lets a run be canceled only by a key with the permissions of its changes', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     await apply('run-1', null, retag);
-    const made = await service.request('mira', 'POST', '/auth/keys', {
+    const created = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'intent_create_vm', 'authorize_deletion_request'],
     });
     const route = '/intent/runs/run-1/cancel';
     const reply = await fetch(`${service.urls[0]}${route}`, {
       method: 'POST',
-      headers: { 'x-proxbox-api-key': String(made.body.raw_key) },
+      headers: { 'x-proxbox-api-key': String(created.body.raw_key) },
     });
     const body = (await reply.json()) as { reason?: string };
     assert.deepEqual([reply.status, body.reason], [403, 'permission_missing']);
@@ -319,8 +319,8 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('treats a key that the requester issued as the requester', async () => {
-    await switchOn(service);
-    const made = await service.request('mira', 'POST', '/auth/keys', {
+    await enableWrites(service);
+    const created = await service.request('mira', 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'authorize_deletion_request'],
     });
@@ -332,7 +332,7 @@ describe('plans, applies and approvals over real sockets', () => {
       `${service.urls[0]}/intent/deletion-requests/${Number(filed.body.id)}/approve`,
       {
         method: 'POST',
-        headers: { 'x-proxbox-api-key': String(made.body.raw_key) },
+        headers: { 'x-proxbox-api-key': String(created.body.raw_key) },
         body: JSON.stringify(target),
       },
     );
@@ -341,7 +341,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('blocks the approval of a guest that changed after the request', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',
@@ -362,7 +362,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('keeps a template with linked clones, even when the token cannot see them', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     const linked = { ...clone, payload: { ...clone.payload, full_clone: false } };
     assert.equal((await apply('linked', null, linked)).overall, 'succeeded');
     const template = { vmid: 900, node: 'pve1', kind: 'qemu' };
@@ -399,7 +399,7 @@ describe('plans, applies and approvals over real sockets', () => {
   });
 
   it('removes the tag from a guest whose deletion is rejected', async () => {
-    await switchOn(service);
+    await enableWrites(service);
     const filed = await service.request('mira', 'POST', '/intent/deletion-requests', {
       ...target,
       cluster: 'lab',

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, type KillableAggregator, startKillable } from '../support/killableAggregator.ts';
@@ -21,12 +21,12 @@ const random = createRandom(Number(process.env.PROXBOX_TEST_SEED ?? 1));
 const factor = 20;
 
 describe('approval requests on an aggregator that is killed repeatedly', () => {
-  const beganMs = Date.now();
+  const startedMs = Date.now();
   let simulator: Simulator;
   let folder: string;
   let server: KillableAggregator | null = null;
   /** Duration of the last uninterrupted workflow. The next kill happens within that time. */
-  let walkMs = 500;
+  let workflowMs = 500;
 
   before(async () => {
     simulator = await startSimulator({ clusters: ['lab'], calm: true, speed: 20 });
@@ -46,7 +46,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
   });
 
   const start = async (): Promise<string> => {
-    const started = await startKillable(folder, factor, beganMs);
+    const started = await startKillable(folder, factor, startedMs);
     server = started;
     started.child.once('exit', () => {
       server = null;
@@ -77,19 +77,19 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     return lab.world.guests;
   };
 
-  interface Walk {
+  interface Workflow {
     readonly target: object;
     readonly request: object;
     readonly isDone: () => boolean;
   }
 
   /** Requests, approves and executes until the request succeeds, and returns how often it had to be created. */
-  const walk = async ({ target, request, isDone }: Walk, killAfterMs: number, isAfterApproval: boolean) => {
+  const runWorkflow = async ({ target, request, isDone }: Workflow, killAfterMs: number, isAfterApproval: boolean) => {
     let hasApproval = false;
     let repeatedRequests = 0;
     let killedIn = 'nothing';
     let last: DeletionRequest | undefined;
-    const walkedFromMs = performance.now();
+    const workflowStartMs = performance.now();
     let killing: Promise<void> | null = null;
     const killLater = async (): Promise<void> => {
       await pause(killAfterMs);
@@ -105,8 +105,8 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
         if (hasApproval) repeatedRequests += 1;
         const filed = await send('mira', 'POST', '/intent/deletion-requests', request);
         if (filed === null) continue;
-        const { deletion_request_id: known, id: made } = JSON.parse(filed.text);
-        id = made ?? known ?? null;
+        const { deletion_request_id: knownState, id: created } = JSON.parse(filed.text);
+        id = created ?? knownState ?? null;
         assert.notEqual(id, null, filed.text);
       }
       const route = `/intent/deletion-requests/${id}`;
@@ -121,17 +121,17 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       if (last.state === 'approved' && last.executed_at === null)
         await send('mira', 'POST', `${route}/execute`, target);
     }
-    if (killedIn === 'nothing') walkMs = performance.now() - walkedFromMs;
+    if (killedIn === 'nothing') workflowMs = performance.now() - workflowStartMs;
     await killing;
     assert.ok(isDone(), 'the request succeeded, and the guest is not as it says');
     return { askedAgain: repeatedRequests, killedIn };
   };
 
-  const scenario = async (next: (round: number) => Promise<Walk>) => {
+  const scenario = async (next: (round: number) => Promise<Workflow>) => {
     const killed: Record<string, number> = {};
     let repeatedRequests = 0;
     for (let round = 0; round < kills; round += 1) {
-      const result = await walk(await next(round), random.next() * walkMs, round % 4 > 0);
+      const result = await runWorkflow(await next(round), random.next() * workflowMs, round % 4 > 0);
       repeatedRequests += result.askedAgain;
       killed[result.killedIn] = (killed[result.killedIn] ?? 0) + 1;
     }
@@ -145,7 +145,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
   it('enables write access', async () => {
     const settings = {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     };
     const reply = await send('mira', 'PATCH', '/intent/settings', settings);
@@ -159,8 +159,8 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
         run_uuid: `make-${round}`,
         diffs: [{ op: 'create', kind: 'qemu', payload: { ...guest, kind: undefined, name: `old-${round}` } }],
       };
-      const made = await send('mira', 'POST', '/intent/apply?cluster=lab', run);
-      assert.ok(guests().has(guest.vmid), made?.text);
+      const created = await send('mira', 'POST', '/intent/apply?cluster=lab', run);
+      assert.ok(guests().has(guest.vmid), created?.text);
       return {
         target: guest,
         request: { ...guest, cluster: 'lab' },

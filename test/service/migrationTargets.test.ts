@@ -5,7 +5,7 @@ import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { ClusterWorld } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 import { runOf, worldOf } from './sentToProxmox.ts';
 
 describe('migration targets', () => {
@@ -14,7 +14,7 @@ describe('migration targets', () => {
   let nextVmid = 5_000;
   before(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
     cluster = worldOf(service, 'lab');
     cluster.bridgeNodes.set('vmbr1', ['pve1', 'pve3']);
     cluster.deviceMappings.set('dongle', { nodes: ['pve1', 'pve3'] });
@@ -44,7 +44,7 @@ describe('migration targets', () => {
     const { obstacle, choices } = optionChoicesSchema.parse(body);
     return obstacle === null
       ? choices
-          .filter((one) => one.obstacle === null)
+          .filter((item) => item.obstacle === null)
           .map(({ value }) => value)
           .sort()
       : [];
@@ -52,8 +52,8 @@ describe('migration targets', () => {
   const migrate = async (vmid: number, target: string) => {
     const changeRequest = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
     await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
-    const ends = await eventually(changeRequest.ends, (found) => found !== null);
-    return [ends?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
+    const results = await eventually(changeRequest.results, (found) => found !== null);
+    return [results?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
   };
 
   it('a cloud-init drive on local storage migrates with its VM', async () => {

@@ -7,7 +7,7 @@ import { refreshFacts } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
-import { startIntentService, switchOn } from './intentHarness.ts';
+import { startIntentService, enableWrites } from './intentHarness.ts';
 
 const vms = '/virtualization/virtual-machines/';
 
@@ -124,7 +124,7 @@ describe('a guest that an intent document changes', () => {
       netbox: { url: netbox.url, token: netbox.token, followOwnChanges: true },
     });
     try {
-      await switchOn(service);
+      await enableWrites(service);
       const change = {
         op: 'update',
         kind: 'qemu',
@@ -154,7 +154,7 @@ describe('a guest that an intent document changes', () => {
       pollIntervalMs: 600_000,
     });
     try {
-      await switchOn(service);
+      await enableWrites(service);
       const vm = async () =>
         (await netbox.all(vms)).find(({ name }) => /^(scratch|renamed)$/.test(String(name)));
       await eventually(vm, (row) => row !== undefined);

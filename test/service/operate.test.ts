@@ -14,13 +14,13 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
 
 describe('guest and node operations on a simulated cluster', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
   });
   after(() => service.stop());
 
@@ -38,9 +38,9 @@ describe('guest and node operations on a simulated cluster', () => {
     service.request('mira', 'POST', '/operate', { run_uuid: runUuid, cluster: 'lab', steps, ...rest });
   /** Starts a run and waits for it to finish. */
   const runOf = async (steps: readonly object[], rest: object = {}): Promise<IntentRun> => {
-    const begun = await begin(steps, randomUUID(), rest);
-    assert.equal(begun.status, 202, begun.text);
-    const { run_uuid: uuid } = begun.body as unknown as IntentRun;
+    const started = await begin(steps, randomUUID(), rest);
+    assert.equal(started.status, 202, started.text);
+    const { run_uuid: uuid } = started.body as unknown as IntentRun;
     return eventually(
       async () => (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun,
       ({ state }) => state === 'done',
@@ -116,9 +116,9 @@ describe('guest and node operations on a simulated cluster', () => {
     const [to] = targets.filter(({ obstacle }) => obstacle === null);
     assert.ok(to);
     assert.match(to.detail ?? '', messagePattern(migrationCheckMessages.memoryFree));
-    const here = await operate('migrate', guest.vmid, { options: { target: from } });
+    const sameNodeResult = await operate('migrate', guest.vmid, { options: { target: from } });
     assert.deepEqual(
-      [here.status, here.message],
+      [sameNodeResult.status, sameNodeResult.message],
       ['skipped', guestOperationMessages.alreadyOnNode({ target: String(from) })],
     );
     const moved = await operate('migrate', guest.vmid, { options: { target: to.value } });
@@ -128,8 +128,8 @@ describe('guest and node operations on a simulated cluster', () => {
     );
     assert.equal(cluster().store.guestNodes.get(guest.vmid), to.value);
     assert.equal(world(guest.vmid).status, 'running');
-    const nowhere = await operate('migrate', guest.vmid, { options: { target: 'pve9' } });
-    assert.deepEqual([nowhere.status, nowhere.reason], ['failed', 'target_not_allowed']);
+    const unknownNodeResult = await operate('migrate', guest.vmid, { options: { target: 'pve9' } });
+    assert.deepEqual([unknownNodeResult.status, unknownNodeResult.reason], ['failed', 'target_not_allowed']);
   });
 
   it('takes a snapshot, refuses its name a second time, and deletes it', async () => {
@@ -207,9 +207,9 @@ describe('guest and node operations on a simulated cluster', () => {
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     putGuest(cluster(), { vmid, node: 'pve1', storage: 'local-zfs', snapshots });
     const disk = { disk: 'scsi0' };
-    const held = await choicesFor(vmid, 'move_disk/disk');
+    const blocked = await choicesFor(vmid, 'move_disk/disk');
     assert.deepEqual(
-      held.map(({ value, detail, obstacle }) => [value, detail, obstacle]),
+      blocked.map(({ value, detail, obstacle }) => [value, detail, obstacle]),
       [
         [
           'scsi0',
@@ -241,20 +241,20 @@ describe('guest and node operations on a simulated cluster', () => {
       [again.status, again.message],
       ['skipped', guestOperationMessages.diskAlreadyOnStorage({ disk: 'scsi0', storage: 'nas' })],
     );
-    for (const [reason, wrong] of [
+    for (const [reason, invalid] of [
       ['disk_unknown', { disk: 'scsi9', storage: 'nas' }],
       ['storage_not_allowed', { ...disk, storage: 'tape' }],
     ] as const)
-      assert.equal((await operate('move_disk', vmid, { options: wrong })).reason, reason);
+      assert.equal((await operate('move_disk', vmid, { options: invalid })).reason, reason);
   });
 
   it('does not move a volume of a running container', async () => {
     const vmid = 7_002;
     putGuest(cluster(), { vmid, node: 'pve1', type: 'lxc', storage: 'local-zfs' });
     const options = { disk: 'rootfs', storage: 'nas' };
-    const held = await operate('move_disk', vmid, { options });
+    const blocked = await operate('move_disk', vmid, { options });
     assert.deepEqual(
-      [held.reason, held.message],
+      [blocked.reason, blocked.message],
       [
         'guest_running',
         `${guestStepMessages.containerNotStopped({ vmid: 7002, status: 'running' })} ${changeServiceMessages.nothingChanged()}`,
@@ -294,9 +294,9 @@ describe('guest and node operations on a simulated cluster', () => {
       [down.results[0]?.status, down.results[0]?.message],
       ['succeeded', operationStepMessages.nodeShutDown()],
     );
-    const deaf = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
+    const wakeResult = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
     assert.match(
-      deaf.results[0]?.message ?? '',
+      wakeResult.results[0]?.message ?? '',
       patternSequence(
         /No wake on LAN MAC address defined for 'pve3'/,
         messagePattern(operationStepMessages.hintWakeOnLan),
@@ -311,9 +311,9 @@ describe('guest and node operations on a simulated cluster', () => {
       [up.results[0]?.status, up.results[0]?.message],
       ['succeeded', operationStepMessages.nodeWoken()],
     );
-    const nowhere = await runOf([{ verb: 'reboot_node', node: 'pve9' }]);
+    const unknownNodeResult = await runOf([{ verb: 'reboot_node', node: 'pve9' }]);
     assert.equal(
-      nowhere.results[0]?.message,
+      unknownNodeResult.results[0]?.message,
       `${operationStepMessages.subjectGone({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.nothingChanged()}`,
     );
   });
@@ -325,9 +325,9 @@ describe('guest and node operations on a simulated cluster', () => {
       [done.status, done.message],
       ['succeeded', guestOperationMessages.cloned({ name: 'scratch-copy' })],
     );
-    const made = [...cluster().guests.values()].filter(({ vmid }) => !before.has(vmid));
+    const created = [...cluster().guests.values()].filter(({ vmid }) => !before.has(vmid));
     assert.deepEqual(
-      made.map(({ name }) => name),
+      created.map(({ name }) => name),
       ['scratch-copy'],
     );
     const linked = await operate('clone', 150, { options: { name: 'other', linked: true } });
@@ -352,18 +352,18 @@ describe('guest and node operations on a simulated cluster', () => {
       send('migrate', { target, online: true }, 'click'),
     ]);
     assert.deepEqual([first.status, second.status], [202, 202]);
-    const [one, two] = (await Promise.all([first.json(), second.json()])) as DispatchedOperation[];
-    assert.equal(one?.task_upid, two?.task_upid);
-    const stream = await fetch(`${service.urls[0]}${one?.sse_url}`, {
+    const [item, two] = (await Promise.all([first.json(), second.json()])) as DispatchedOperation[];
+    assert.equal(item?.task_upid, two?.task_upid);
+    const stream = await fetch(`${service.urls[0]}${item?.sse_url}`, {
       headers: { 'x-proxbox-api-key': people.mira },
     });
     assert.match(await stream.text(), /^event: migrate_dispatched\n[\s\S]*event: migrate_succeeded\n/);
     const taken: unknown[] = [];
     const begunS = Math.floor(Date.now() / 1_000);
     for (const _click of [1, 2]) {
-      const answer = await send('snapshot', {}, 'second click');
-      assert.equal(answer.status, 200);
-      taken.push(((await answer.json()) as DispatchedOperation).proxmox_task_upid);
+      const response = await send('snapshot', {}, 'second click');
+      assert.equal(response.status, 200);
+      taken.push(((await response.json()) as DispatchedOperation).proxmox_task_upid);
       // The default snapshot name changes every second.
       await eventually(
         async () => {
@@ -374,15 +374,15 @@ describe('guest and node operations on a simulated cluster', () => {
       );
     }
     assert.equal(taken[0], taken[1]);
-    const nowhere = await send('migrate', { target: 'pve9' });
-    assert.equal(nowhere.status, 400);
-    const { reason, preflight } = (await nowhere.json()) as { reason: string; preflight: object };
+    const unknownNodeResult = await send('migrate', { target: 'pve9' });
+    assert.equal(unknownNodeResult.status, 400);
+    const { reason, preflight } = (await unknownNodeResult.json()) as { reason: string; preflight: object };
     assert.equal(reason, 'target_not_allowed');
     // Containers and VMs use different spellings.
     assert.match(Object.keys(preflight).join(' '), /local_disks|allowed.nodes/);
     await service.request('mira', 'PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
     const closed = await send('start');
-    await switchOn(service);
+    await enableWrites(service);
     assert.deepEqual(
       [closed.status, ((await closed.json()) as { reason: string }).reason],
       [403, 'endpoint_writes_disabled'],
@@ -392,9 +392,9 @@ describe('guest and node operations on a simulated cluster', () => {
   it('executes a repeated run only once', async () => {
     const guest = plainGuest();
     const steps = [{ verb: 'reboot', vmid: guest.vmid }];
-    const answers = await Promise.all([begin(steps, 'twice'), begin(steps, 'twice')]);
+    const responses = await Promise.all([begin(steps, 'twice'), begin(steps, 'twice')]);
     assert.deepEqual(
-      answers.map(({ status }) => status),
+      responses.map(({ status }) => status),
       [202, 202],
     );
     const other = await begin([{ verb: 'stop', vmid: guest.vmid }], 'twice');
@@ -402,8 +402,8 @@ describe('guest and node operations on a simulated cluster', () => {
   });
 
   it('requires its permission, write access and a valid request', async () => {
-    const wrong = await begin([{ verb: 'explode', vmid: 103 }]);
-    assert.equal(wrong.status, 422, wrong.text);
+    const invalid = await begin([{ verb: 'explode', vmid: 103 }]);
+    assert.equal(invalid.status, 422, invalid.text);
     const gone = await operate('start', 99_999);
     assert.deepEqual([gone.status, gone.reason], ['failed', 'guest_gone']);
   });

@@ -10,7 +10,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, type Person, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, type Person, startIntentService, enableWrites } from './intentHarness.ts';
 
 const anyOf = (...patterns: RegExp[]): RegExp =>
   new RegExp(patterns.map(({ source }) => source).join('|'), 's');
@@ -23,7 +23,7 @@ describe('guest operations under adverse conditions', () => {
   let service: IntentService;
   beforeEach(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
   });
   afterEach(() => service.stop());
 
@@ -36,17 +36,17 @@ describe('guest operations under adverse conditions', () => {
     (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
   const begin = async (steps: readonly object[], person: Person = 'mira') => {
     const uuid = randomUUID();
-    const begun = await service.request(person, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
-    assert.equal(begun.status, 202, begun.text);
+    const started = await service.request(person, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
+    assert.equal(started.status, 202, started.text);
     return { uuid, results: async () => (await read(uuid)).results };
   };
-  const endOf = (uuid: string): Promise<IntentRun> =>
+  const resultOf = (uuid: string): Promise<IntentRun> =>
     eventually(
       () => read(uuid),
       ({ state }) => state === 'done',
     );
   const runOf = async (steps: readonly object[], person?: Person): Promise<IntentRun> =>
-    endOf((await begin(steps, person)).uuid);
+    resultOf((await begin(steps, person)).uuid);
   const only = async (step: object, person: Person = 'mira'): Promise<RunItem> => {
     const [item] = (await runOf([step], person)).results;
     assert.ok(item);
@@ -104,7 +104,7 @@ describe('guest operations under adverse conditions', () => {
     const { uuid, results } = await begin(steps);
     await eventually(results, (items) => items[1]?.status === 'running' && items[1].proxmox_upid !== null);
     for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
-    const run = await endOf(uuid);
+    const run = await resultOf(uuid);
     const [moved, caught, left] = run.results;
     assert.equal(moved?.message, guestOperationMessages.migrated({ target: 'pve2' }));
     assert.notEqual(caught?.status, 'succeeded');
@@ -137,7 +137,7 @@ describe('guest operations under adverse conditions', () => {
     await eventually(results, ([first]) => first?.status === 'running' && first.proxmox_upid !== null);
     assert.equal((await service.request('mira', 'POST', `/intent/runs/${uuid}/cancel`)).status, 200);
     assert.deepEqual((await only({ verb: 'stop', vmid: 251 })).message, guestOperationMessages.stopped());
-    const run = await endOf(uuid);
+    const run = await resultOf(uuid);
     const [first, second] = run.results;
     // The stop ends the task first, and the guest a moment later.
     assert.deepEqual([first?.status, first?.outcome], ['succeeded', 'done_with_warnings']);

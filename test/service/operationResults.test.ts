@@ -4,7 +4,7 @@ import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { StepCheck } from '../../src/contract/operate/operateRoutes.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 /** Runs against `prod`, a Proxmox VE 9 cluster. */
 describe('the result of an operation', () => {
@@ -12,7 +12,7 @@ describe('the result of an operation', () => {
   let nextVmid = 4_000;
   before(async () => {
     service = await startIntentService({ clusters: ['lab', 'prod'] });
-    await switchOn(service, ['prod']);
+    await enableWrites(service, ['prod']);
   });
   afterEach(async () => {
     await admin('/tasks/faults/clear', {});
@@ -32,10 +32,10 @@ describe('the result of an operation', () => {
     return putGuest(world(), { vmid: nextVmid, node: 'px-01', storage: 'ceph-vm', ...spec });
   };
   const haGuest = async (spec: object = {}, state = 'started') => {
-    const made = guest({ ...spec, status: state === 'started' ? 'running' : 'stopped' });
+    const created = guest({ ...spec, status: state === 'started' ? 'running' : 'stopped' });
     const options = { state, max_restart: 0, max_relocate: 0 };
-    assert.equal((await only({ verb: 'add_to_ha', vmid: made.vmid, options })).status, 'succeeded');
-    return made;
+    assert.equal((await only({ verb: 'add_to_ha', vmid: created.vmid, options })).status, 'succeeded');
+    return created;
   };
   const writes = () =>
     Object.entries(service.simulator.requests.get('prod')?.counts.byPath ?? {})
@@ -43,13 +43,13 @@ describe('the result of an operation', () => {
       .reduce((sum, [, count]) => sum + count, 0);
   const begin = async (steps: readonly object[], more: object = {}) => {
     const uuid = randomUUID();
-    const begun = await service.request('mira', 'POST', '/operate', {
+    const started = await service.request('mira', 'POST', '/operate', {
       run_uuid: uuid,
       cluster: 'prod',
       steps,
       ...more,
     });
-    assert.equal(begun.status, 202, begun.text);
+    assert.equal(started.status, 202, started.text);
     const read = async () =>
       (await service.request('mira', 'GET', `/intent/runs/${uuid}`)).body as unknown as IntentRun;
     return {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
@@ -67,7 +67,7 @@ export class BranchFixture {
   async allowWrites(clusters: Readonly<Record<string, boolean>>): Promise<void> {
     const { status } = await this.admin.call('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: Object.entries(clusters).map(([cluster, isOn]) => ({ cluster, allow_writes: isOn })),
     });
     assert.equal(status, 200);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import type { PluginCalls, PluginReply } from '../support/plugin/pluginCalls.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
@@ -33,7 +33,7 @@ describe('a deletion that was approved in NetBox', () => {
     }));
     const switched = await admin.call('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     assert.equal(switched.status, 200);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 describe('a guest that is created and changed in NetBox', () => {
@@ -25,7 +25,7 @@ describe('a guest that is created and changed in NetBox', () => {
     });
     await admin.call('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     // NetBox's endpoint IDs do not follow the configuration's order.

@@ -15,14 +15,14 @@ import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, startKillable } from '../support/killableAggregator.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { configFor } from './harness.ts';
-import { type Answer, type IntentService, people, switchOn } from './intentHarness.ts';
+import { type Answer, type IntentService, people, enableWrites } from './intentHarness.ts';
 import {
   type ChangeRequest,
   type Reported,
   runOf,
-  type Sent,
-  sentForGuests,
-  type Truth,
+  type CallCase,
+  guestCallCases,
+  type ActualState,
   worldOf,
 } from './sentToProxmox.ts';
 
@@ -43,7 +43,7 @@ const drained = [
 /** One step of a scenario, and how to check its actual effect. */
 interface Part {
   readonly vmid: number;
-  truth(): Truth;
+  actualState(): ActualState;
 }
 
 /** One request, with its steps in order. */
@@ -89,7 +89,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     });
     writeFileSync(path.join(folder, 'config.json'), JSON.stringify(config));
     await start();
-    await switchOn({ request: send } as IntentService);
+    await enableWrites({ request: send } as IntentService);
   });
   after(async () => {
     child.kill('SIGKILL');
@@ -98,7 +98,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
   });
 
   /** Kills the aggregator shortly after Proxmox has received this many more requests or writes. */
-  const killAfter = (requests: number, what: 'requests' | 'writes', delayMs: number): Promise<void> => {
+  const killAfter = (requests: number, label: 'requests' | 'writes', delayMs: number): Promise<void> => {
     const log = simulator.requests.get('lab');
     assert.ok(log);
     const count = log.count.bind(log);
@@ -106,7 +106,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     let left = requests;
     log.count = (template, endpoint) => {
       count(template, endpoint);
-      if (what === 'writes' && template.startsWith('GET')) return;
+      if (label === 'writes' && template.startsWith('GET')) return;
       left -= 1;
       if (left === 0) setTimeout(() => victim.kill('SIGKILL'), delayMs);
     };
@@ -131,7 +131,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
   };
 
   /** Expires all leases, so that the next process takes over immediately. */
-  const endLeases = (): void => {
+  const expireLeases = (): void => {
     const store = new DatabaseSync(storeFile);
     store.exec("UPDATE intent_runs SET lease_expires_at_ms = 1 WHERE state <> 'done'");
     store.exec("UPDATE deletion_requests SET lease_expires_at_ms = 1 WHERE state = 'executing'");
@@ -172,41 +172,41 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     return found === undefined ? null : ({ ...found } as unknown as Reported);
   };
 
-  const isRight = ({ status, outcome, message }: Reported, truth: Truth): boolean => {
+  const isCorrect = ({ status, outcome, message }: Reported, actualState: ActualState): boolean => {
     // A step that had not started is canceled.
-    if (status === 'cancelled') return truth === 'before';
+    if (status === 'cancelled') return actualState === 'before';
     // A step can also be blocked before it is sent, for example while HA is picking up a guest.
     if (outcome === null && status === 'failed')
       return (
-        truth === 'before' &&
+        actualState === 'before' &&
         [changeServiceMessages.nothingChanged(), operationStepMessages.notSent()].some((text) =>
           message?.endsWith(text),
         )
       );
-    if (status === 'running') return truth === 'before' || truth === 'between';
-    if (truth === 'wanted') return outcome === 'done' || outcome === 'done_with_warnings';
-    if (truth === 'waiting') return outcome === 'waits_for_restart';
-    return truth === 'before' ? outcome === 'refused' : outcome === 'partly_done';
+    if (status === 'running') return actualState === 'before' || actualState === 'between';
+    if (actualState === 'wanted') return outcome === 'done' || outcome === 'done_with_warnings';
+    if (actualState === 'waiting') return outcome === 'waits_for_restart';
+    return actualState === 'before' ? outcome === 'refused' : outcome === 'partly_done';
   };
 
   it(`repeats nothing, loses nothing and reports correctly in ${kills} kills`, async function () {
     this.timeout(60_000 + kills * 30_000);
-    const sent = sentForGuests({ simulator, request: send });
+    const sent = guestCallCases({ simulator, request: send });
     const { world, workers } = simulator.world.cluster('lab');
-    const wrong: string[] = [];
+    const mismatches: string[] = [];
     let vmid = 3_000;
-    const scenario = async (name: string, parts: readonly (readonly [string, Sent])[]): Promise<Scenario> => {
-      const own = parts.map(([, one]) => {
+    const scenario = async (name: string, parts: readonly (readonly [string, CallCase])[]): Promise<Scenario> => {
+      const own = parts.map(([, item]) => {
         vmid += 1;
-        return { vmid, sent: one };
+        return { vmid, sent: item };
       });
       for (const part of own) await part.sent.prepare(part.vmid);
       const [first] = own;
       assert.ok(first);
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
       const changeRequest =
-        own.length === 1 ? first.sent.changeRequest(first.vmid) : runOf({ simulator, request: send }, steps, { atOnce: 2 });
-      const checkedParts = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
+        own.length === 1 ? first.sent.changeRequest(first.vmid) : runOf({ simulator, request: send }, steps, { concurrency: 2 });
+      const checkedParts = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.actualState(part.vmid) }));
       return { name, changeRequest, parts: checkedParts, maxTasks: 1 };
     };
     /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
@@ -227,7 +227,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const steps = names.map(
         (name): OperateStep => ({ verb: operation, vmid, options: operation === 'backup' ? { storage: name } : { name } }),
       );
-      const parts = names.map((name): Part => ({ vmid, truth: () => (exists(name) ? 'wanted' : 'before') }));
+      const parts = names.map((name): Part => ({ vmid, actualState: () => (exists(name) ? 'wanted' : 'before') }));
       return {
         name: `${operation} twice on one ${type} guest`,
         changeRequest: runOf({ simulator, request: send }, steps),
@@ -238,10 +238,10 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     const counts = { drains: 0, drainsCompleted: 0, twoSteps: 0, killedUnfinished: 0 };
     for (let seed = firstSeed; seed < firstSeed + kills; seed += 1) {
       const random = createRandom(seed);
-      const drain = drained.map((what): [string, Sent] => [what, sent[what] as Sent]);
+      const drain = drained.map((label): [string, CallCase] => [label, sent[label] as CallCase]);
       const single = random.pick(Object.entries(sent));
       const guarded = random.pick(
-        Object.entries(sent).filter(([what]) => /^(?:destroying|rolling)/.test(what)),
+        Object.entries(sent).filter(([label]) => /^(?:destroying|rolling)/.test(label)),
       );
       const kind = seed % 4;
       const { name, changeRequest, parts, maxTasks } = await (kind === 0
@@ -257,80 +257,80 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       // Tasks outlive the process that requested them.
       workers.faults.add({ kind: 'slow', factor: random.between(2, 20) });
       // A dead worker leaves its guest locked and partly changed, which would make the two steps unverifiable.
-      const badEnd = random.pick([null, null, 'fail', 'stop', kind === 2 ? null : 'die', 'warn'] as const);
-      const victim = badEnd === null ? null : random.pick(parts).vmid;
-      if (badEnd !== null && victim !== null) workers.faults.add({ kind: badEnd, vmid: victim, times: 1 });
+      const injectedFault = random.pick([null, null, 'fail', 'stop', kind === 2 ? null : 'die', 'warn'] as const);
+      const victim = injectedFault === null ? null : random.pick(parts).vmid;
+      if (injectedFault !== null && victim !== null) workers.faults.add({ kind: injectedFault, vmid: victim, times: 1 });
       // Most mistakes are possible around the write itself.
       const what = random.pick(['requests', 'writes'] as const);
       const max = what === 'writes' ? 1 : maxRequests;
       const requests = random.between(1, max * (kind === 0 ? 3 : parts.length));
       const died = killAfter(requests, what, random.between(0, 20));
-      const answer = send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body).then(
+      const response = send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body).then(
         ({ status }) => status,
         () => null,
       );
       // If the run finishes before the kill, kill the aggregator afterward.
-      const ended = answer.then(async () => {
+      const finished = response.then(async () => {
         while (
           child.exitCode === null &&
           child.signalCode === null &&
-          (await changeRequest.ends().catch(() => null)) === null
+          (await changeRequest.results().catch(() => null)) === null
         )
           await wait(50);
         child.kill('SIGKILL');
       });
       await died;
-      await ended;
+      await finished;
       workers.faults.clear();
       if (hasUnfinishedWork()) counts.killedUnfinished += 1;
-      endLeases();
+      expireLeases();
       await start();
       // Retry after a lost response, as the extension does.
-      if ((await answer) === null) await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
-      let ends: readonly Reported[] | null = null;
-      for (let check = 0; ends === null && check < 1_200; check += 1) {
-        ends = await changeRequest.ends();
-        if (ends !== null) break;
+      if ((await response) === null) await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
+      let results: readonly Reported[] | null = null;
+      for (let check = 0; results === null && check < 1_200; check += 1) {
+        results = await changeRequest.results();
+        if (results !== null) break;
         await wait(50);
         if (check <= 40 || parts.length > 1 || !parts.some((part) => isRecovering(part.vmid))) continue;
-        const soFar = parts.flatMap((part) => storedResult(part.vmid) ?? []);
-        if (soFar.length === parts.length) ends = soFar;
+        const reportedSoFar = parts.flatMap((part) => storedResult(part.vmid) ?? []);
+        if (reportedSoFar.length === parts.length) results = reportedSoFar;
       }
-      const label = `seed ${seed}, ${name}${badEnd === null ? '' : ` (${badEnd})`} after ${requests} ${what}`;
-      if (ends === null) wrong.push(`${label}: forgotten`);
+      const label = `seed ${seed}, ${name}${injectedFault === null ? '' : ` (${injectedFault})`} after ${requests} ${what}`;
+      if (results === null) mismatches.push(`${label}: forgotten`);
       for (const [index, part] of parts.entries()) {
-        const reported = ends?.[index];
-        const truth = part.truth();
+        const reported = results?.[index];
+        const actualState = part.actualState();
         // Proxmox itself does not know the result of a dead worker.
-        const isOpen = badEnd === 'die' && reported?.outcome === 'unknown';
-        if (reported !== undefined && !isOpen && !isRight(reported, truth))
-          wrong.push(
-            `${label}: ${reported.status} ${reported.outcome} (${reported.message}), and it is ${truth}`,
+        const isOpen = injectedFault === 'die' && reported?.outcome === 'unknown';
+        if (reported !== undefined && !isOpen && !isCorrect(reported, actualState))
+          mismatches.push(
+            `${label}: ${reported.status} ${reported.outcome} (${reported.message}), and it is ${actualState}`,
           );
         const tasks = [...world.tasks.all].filter(
           ({ id, user }) => id === String(part.vmid) && user !== 'root@pam',
         );
         const types = tasks.map(({ type }) => type);
         if (types.some((type) => types.filter((other) => other === type).length > maxTasks))
-          wrong.push(`${label}: done twice: ${types.join(', ')}`);
+          mismatches.push(`${label}: done twice: ${types.join(', ')}`);
       }
       if (parts.length === 1) continue;
       // The injected fault may cost one step, and the kill none.
-      const undone = parts.filter((part) => part.truth() !== 'wanted');
+      const incomplete = parts.filter((part) => part.actualState() !== 'wanted');
       const isComplete =
-        ends !== null &&
-        undone.length <= 1 &&
-        undone.every((part) => part.vmid === victim && badEnd !== 'warn');
+        results !== null &&
+        incomplete.length <= 1 &&
+        incomplete.every((part) => part.vmid === victim && injectedFault !== 'warn');
       if (!isComplete)
-        wrong.push(`${label}: not continued: ${ends?.map(({ message }) => message).join(' | ')}`);
+        mismatches.push(`${label}: not continued: ${results?.map(({ message }) => message).join(' | ')}`);
       counts[kind === 0 ? 'drains' : 'twoSteps'] += 1;
       if (kind === 0 && isComplete) counts.drainsCompleted += 1;
     }
     if (process.env.PROXBOX_RANDOM_KILLS !== undefined)
-      process.stdout.write(`${JSON.stringify({ kills, ...counts, wrong: wrong.length })}\n`);
+      process.stdout.write(`${JSON.stringify({ kills, ...counts, wrong: mismatches.length })}\n`);
     const { body } = await send('tom', 'GET', '/audit/verify');
     assert.equal(body.intact, true);
-    assert.deepEqual(wrong, []);
+    assert.deepEqual(mismatches, []);
     assert.equal(worldOf({ simulator, request: send }, 'lab').quorate, true);
   });
 });

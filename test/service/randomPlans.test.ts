@@ -3,7 +3,7 @@ import { documentGuestSchema } from '../../src/contract/intent/intentDocument.ts
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { type KnownCluster, RandomGuests, seeded } from '../support/randomGuests.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 /** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
 const documents = Number(process.env.PROXBOX_RANDOM_PLANS ?? 25);
@@ -12,7 +12,7 @@ const firstSeed = Number(process.env.PROXBOX_RANDOM_SEED ?? 1);
 const guestsEach = 4;
 
 /** Privileges that planning requires. */
-const seeing = [
+const auditPrivileges = [
   'Sys.Audit',
   'Sys.Modify',
   'VM.Audit',
@@ -21,7 +21,7 @@ const seeing = [
   'SDN.Audit',
 ];
 /** Privileges that changes require. */
-const needed = [
+const changePrivileges = [
   ...['VM.Allocate', 'VM.Clone', 'VM.Config.CPU', 'VM.Config.Memory', 'VM.Config.Network', 'VM.Config.Disk'],
   ...['VM.Config.CDROM', 'VM.Config.Cloudinit', 'VM.Config.HWType', 'VM.Config.Options', 'SDN.Use'],
   'Datastore.AllocateSpace',
@@ -31,11 +31,11 @@ describe('a change that a plan permits', () => {
   let service: IntentService;
   before(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
   });
   after(() => service.stop());
 
-  const known = (): KnownCluster => {
+  const knownState = (): KnownCluster => {
     const [cluster] = service.simulator.world.clusters.values();
     assert.ok(cluster);
     const { guests, volumes } = cluster.world;
@@ -54,8 +54,8 @@ describe('a change that a plan permits', () => {
 
   it('is tested with every document field', () => {
     const random = seeded(1);
-    const made = new RandomGuests(random, known());
-    const tried = new Set(Array.from({ length: 2_000 }, () => Object.keys(made.next(1_000))).flat());
+    const created = new RandomGuests(random, knownState());
+    const tried = new Set(Array.from({ length: 2_000 }, () => Object.keys(created.next(1_000))).flat());
     const fields = documentGuestSchema.options.flatMap(({ shape }) => Object.keys(shape));
     assert.deepEqual(
       [...new Set(fields)].filter((field) => !tried.has(field)),
@@ -72,14 +72,14 @@ describe('a change that a plan permits', () => {
     const refused: string[] = [];
     for (let seed = first; seed < first + documents; seed += 1) {
       await prepare(seeded(-seed));
-      const made = new RandomGuests(seeded(seed), known());
+      const created = new RandomGuests(seeded(seed), knownState());
       const diffs = Array.from({ length: guestsEach }, (_, index) => {
-        const { op, kind, reason, ...payload } = made.next(1_000 + seed * 10 + index);
+        const { op, kind, reason, ...payload } = created.next(1_000 + seed * 10 + index);
         return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };
       });
-      const answer = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
-      if (answer.status === 400 || answer.status === 422) continue;
-      const plan = answer.body as unknown as PlanReply;
+      const response = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
+      if (response.status === 400 || response.status === 422) continue;
+      const plan = response.body as unknown as PlanReply;
       const open = diffs.filter((_, index) => {
         const verdict = plan.verdicts[index];
         return verdict !== undefined && verdict.verdict !== 'blocked' && !verdict.no_change;
@@ -107,8 +107,8 @@ describe('a change that a plan permits', () => {
     this.timeout(60_000 + documents * 2_000);
     const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
     const { permitted, refused } = await tryDocuments(firstSeed + documents, async (random) => {
-      const privileges = needed.filter(() => random() < 0.85);
-      const permissions = [{ path: '/', privileges: [...privileges, ...seeing] }];
+      const privileges = changePrivileges.filter(() => random() < 0.85);
+      const permissions = [{ path: '/', privileges: [...privileges, ...auditPrivileges] }];
       await service.admin('/tokens', { action: 'set', id, secret, permissions });
     });
     assert.deepEqual(refused, [], `${refused.length} of ${permitted} changes that were permitted`);

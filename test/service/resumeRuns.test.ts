@@ -4,7 +4,7 @@ import { type IntentRun, runSchema } from '../../src/contract/intent/run.ts';
 import type { ClusterWorld } from '../../src/simulator/world/model.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
 import { worldOf } from './sentToProxmox.ts';
 
 const vmids = [4_001, 4_002, 4_003];
@@ -15,13 +15,13 @@ describe('drains on two aggregators that share a store', () => {
   let cluster: ClusterWorld;
   beforeEach(async () => {
     service = await startIntentService({ processes: 2 });
-    await switchOn(service);
+    await enableWrites(service);
     cluster = worldOf(service, 'lab');
     for (const vmid of vmids) putGuest(cluster, { vmid, node: 'pve1' });
   });
   afterEach(() => service.stop());
 
-  const sideOf = (process: number) => {
+  const writeSideOf = (process: number) => {
     const side = service.opened[process]?.writeSide;
     assert.ok(side);
     return side;
@@ -40,18 +40,18 @@ describe('drains on two aggregators that share a store', () => {
     );
     return uuid;
   };
-  const once = (uuid: string, isSo: (run: IntentRun) => boolean): Promise<IntentRun> =>
+  const once = (uuid: string, matches: (run: IntentRun) => boolean): Promise<IntentRun> =>
     eventually(
       async () =>
         runSchema.parse((await service.request('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body),
-      isSo,
+      matches,
     );
-  const ended = (uuid: string) => once(uuid, ({ state }) => state === 'done');
-  const held = (uuid: string) =>
+  const finished = (uuid: string) => once(uuid, ({ state }) => state === 'done');
+  const blocked = (uuid: string) =>
     once(uuid, ({ results }) => results[1]?.status === 'queued' && results[1].message !== null);
   const takeOver = (): Promise<void> => {
-    sideOf(1).store.runs.abandoned = sideOf(0).store.runs.abandoned;
-    return sideOf(1).intent.cleanup.round();
+    writeSideOf(1).store.runs.abandoned = writeSideOf(0).store.runs.abandoned;
+    return writeSideOf(1).intent.cleanup.runOnce();
   };
   const tasks = (): number[] =>
     vmids.map(
@@ -68,11 +68,11 @@ describe('drains on two aggregators that share a store', () => {
 
   /** Starts a drain on the first aggregator, and stops that aggregator as soon as the first task is recorded. */
   const interruptedDrain = async (key: string = people.mira): Promise<string> => {
-    const { intent } = sideOf(0);
+    const { intent } = writeSideOf(0);
     const { runs } = intent.store;
     const { saveItem } = runs;
     // The second aggregator must not take over before the test has prepared the situation.
-    sideOf(1).store.runs.abandoned = () => Promise.resolve([]);
+    writeSideOf(1).store.runs.abandoned = () => Promise.resolve([]);
     const stopped = new Promise<void>((resolve) => {
       runs.saveItem = (run, item, event) => {
         if (item.upid !== null) resolve(intent.dispose());
@@ -87,12 +87,12 @@ describe('drains on two aggregators that share a store', () => {
   it('continues on the other aggregator after a graceful stop', async () => {
     const uuid = await interruptedDrain();
     await takeOver();
-    assert.equal((await ended(uuid)).overall, 'succeeded');
+    assert.equal((await finished(uuid)).overall, 'succeeded');
     assert.deepEqual(tasks(), [1, 1, 1]);
   });
 
   it('continues after the store was full', async () => {
-    const { intent } = sideOf(0);
+    const { intent } = writeSideOf(0);
     const { runs } = intent.store;
     const { saveItem } = runs;
     runs.saveItem = (run, item, event) =>
@@ -102,8 +102,8 @@ describe('drains on two aggregators that share a store', () => {
     const uuid = await begin();
     await intent.runs.allSettled();
     runs.saveItem = saveItem;
-    await intent.cleanup.round();
-    assert.equal((await ended(uuid)).overall, 'succeeded');
+    await intent.cleanup.runOnce();
+    assert.equal((await finished(uuid)).overall, 'succeeded');
     assert.deepEqual(tasks(), [1, 1, 1]);
   });
 
@@ -113,24 +113,24 @@ describe('drains on two aggregators that share a store', () => {
       service.request('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);
     await allow(false);
     await takeOver();
-    await held(uuid);
+    await blocked(uuid);
     assert.deepEqual(tasks(), [1, 0, 0]);
     await allow(true);
-    assert.equal((await ended(uuid)).overall, 'succeeded');
+    assert.equal((await finished(uuid)).overall, 'succeeded');
   });
 
   it('pauses after a long interruption until a colleague with its permissions resumes it', async () => {
     const [operator, viewer] = [await newKey('ann', ['operate_guests']), await newKey('vera', ['manage_ha'])];
     const uuid = await interruptedDrain();
-    const { store } = sideOf(1);
+    const { store } = writeSideOf(1);
     await store.runs.setControlFlags(uuid, { active_at_ms: store.clock.now() - 6 * 60_000 });
     await takeOver();
-    const paused = await held(uuid);
+    const paused = await blocked(uuid);
     assert.deepEqual([paused.is_paused, paused.results[0]?.status, tasks()], [true, 'succeeded', [1, 0, 0]]);
     assert.notEqual(paused.pause_reason, null);
     assert.equal(await post(viewer.key, `/intent/runs/${uuid}/resume`), 403);
     assert.equal(await post(operator.key, `/intent/runs/${uuid}/resume`), 200);
-    assert.equal((await ended(uuid)).overall, 'succeeded');
+    assert.equal((await finished(uuid)).overall, 'succeeded');
   });
 
   it('sends nothing more when the key was revoked during the interruption', async () => {
@@ -138,7 +138,7 @@ describe('drains on two aggregators that share a store', () => {
     const uuid = await interruptedDrain(key);
     assert.ok((await service.request('mira', 'DELETE', `/auth/keys/${id}`, undefined, 1)).status < 300);
     await takeOver();
-    const { results } = await ended(uuid);
+    const { results } = await finished(uuid);
     assert.deepEqual(
       results.map(({ reason }) => reason),
       [null, 'key_revoked', 'key_revoked'],
@@ -146,16 +146,16 @@ describe('drains on two aggregators that share a store', () => {
     assert.deepEqual(tasks(), [1, 0, 0]);
   });
 
-  for (const [what, target, body] of [
+  for (const [label, target, body] of [
     ['the same target', 'pve2', {}],
     ['different targets', 'pve3', { drain_node: 'pve1' }],
   ] as const)
-    it(`reports each guest as moved once when two people drain a node to ${what}`, async () => {
+    it(`reports each guest as moved once when two people drain a node to ${label}`, async () => {
       const uuids = await Promise.all([
         begin({ ...body, at_once: 3 }),
         begin({ ...body, at_once: 3, steps: migrations(target) }, people.tom, 1),
       ]);
-      const runs = await Promise.all(uuids.map(ended));
+      const runs = await Promise.all(uuids.map(finished));
       for (const index of vmids.keys())
         assert.deepEqual(runs.map(({ results }) => results[index]?.status).sort(), ['skipped', 'succeeded']);
       assert.deepEqual(tasks(), [1, 1, 1]);
@@ -167,7 +167,7 @@ describe('drains on two aggregators that share a store', () => {
         .filter(({ status }) => status !== 'stopped')
         .map(({ vmid }) => vmid)
         .sort((a, b) => a - b);
-    const first = await ended(await begin({ drain_node: 'pve1' }));
+    const first = await finished(await begin({ drain_node: 'pve1' }));
     assert.equal(first.overall, 'partial');
     assert.ok(running().length > 0);
     assert.deepEqual(
@@ -175,7 +175,7 @@ describe('drains on two aggregators that share a store', () => {
       running(),
     );
     const steps = running().map((vmid) => ({ verb: 'shutdown', vmid }));
-    const second = await ended(await begin({ drain_node: 'pve1', steps, at_once: 3 }));
+    const second = await finished(await begin({ drain_node: 'pve1', steps, at_once: 3 }));
     assert.deepEqual([second.overall, second.remaining_guests], ['succeeded', []]);
   });
 }).timeout(60_000);

@@ -9,7 +9,7 @@ import { keepSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 /** db-01 of the simulated cluster `lab`, which is running and has two snapshots. */
 const guest = { vmid: 103, node: 'pve1', kind: 'qemu' };
@@ -20,7 +20,7 @@ describe('rolling back a snapshot with two people', () => {
   let service: IntentService;
   beforeEach(async () => {
     service = await startIntentService();
-    await switchOn(service);
+    await enableWrites(service);
   });
   afterEach(() => service.stop());
 
@@ -33,7 +33,7 @@ describe('rolling back a snapshot with two people', () => {
     service.request(person, method, `/intent/deletion-requests${route}`, body);
   const request = async (id: number) =>
     (await send('tom', 'GET', `/${id}`)).body as unknown as DeletionRequest;
-  const ended = (id: number) =>
+  const finished = (id: number) =>
     eventually(
       () => request(id),
       ({ state }) => state === 'succeeded' || state === 'failed',
@@ -69,7 +69,7 @@ describe('rolling back a snapshot with two people', () => {
     assert.equal((await send('tom', 'POST', `/${filed.id}/approve`, target)).status, 200);
     const executed = await send('tom', 'POST', `/${filed.id}/execute`, target);
     assert.match(executed.text, /:qmrollback:103:/);
-    const { outcome, error } = await ended(filed.id);
+    const { outcome, error } = await finished(filed.id);
     assert.deepEqual([outcome, error], ['done', null]);
     assert.equal(world().config.get('cores'), '4');
     assert.equal(world().status, 'running');
@@ -106,9 +106,9 @@ describe('rolling back a snapshot with two people', () => {
       (await send('mira', 'POST', '', { ...guest, cluster: 'lab' })).text,
       messagePattern(approvalRequestMessages.alreadyRequested, { action: approvedActionMessages.rollback() }),
     );
-    const old = world().snapshots.get('before-upgrade');
-    assert.ok(old);
-    world().snapshots.set('before-upgrade', { ...old, takenAtS: old.takenAtS + 60 });
+    const previous = world().snapshots.get('before-upgrade');
+    assert.ok(previous);
+    world().snapshots.set('before-upgrade', { ...previous, takenAtS: previous.takenAtS + 60 });
     const executed = await send('tom', 'POST', `/${id}/execute`, target);
     assert.equal(executed.status, 409);
     assert.match(
@@ -125,8 +125,8 @@ describe('rolling back a snapshot with two people', () => {
     assert.ok(found);
     for (const [index, name] of ['older', 'newer'].entries())
       keepSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
-    const about = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
-    const refused = await send('mira', 'POST', '', { ...about, snapshot: 'older' });
+    const target = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
+    const refused = await send('mira', 'POST', '', { ...target, snapshot: 'older' });
     assert.match(
       refused.text,
       patternSequence(
@@ -138,14 +138,14 @@ describe('rolling back a snapshot with two people', () => {
         }),
       ),
     );
-    assert.equal((await send('mira', 'POST', '', { ...about, snapshot: 'newer' })).status, 200);
+    assert.equal((await send('mira', 'POST', '', { ...target, snapshot: 'newer' })).status, 200);
   });
 
   it('reports the state of the guest after a failed task', async () => {
     const id = await approved();
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmrollback', error: 'rbd error: timed out' });
     await send('tom', 'POST', `/${id}/execute`, target);
-    const { state, outcome, error } = await ended(id);
+    const { state, outcome, error } = await finished(id);
     assert.deepEqual([state, outcome], ['failed', 'partly_done']);
     assert.match(
       error ?? '',
@@ -171,42 +171,42 @@ describe('rolling back a snapshot with two people', () => {
     assert.ok(found);
     keepSnapshot(found, 'good', { takenAtS: 1_700_000_000, description: '', withMemory });
     if (isOff) stopGuest(found);
-    const about = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
-    const filed = await send('mira', 'POST', '', { ...about, cluster: 'lab' });
+    const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
+    const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });
     const { id } = filed.body as unknown as DeletionRequest;
     for (const step of ['approve', 'execute']) {
-      const taken = await send('tom', 'POST', `/${id}/${step}`, about);
+      const taken = await send('tom', 'POST', `/${id}/${step}`, target);
       assert.equal(taken.status, 200, taken.text);
     }
-    const { state, outcome, warning } = await ended(id);
+    const { state, outcome, warning } = await finished(id);
     return { state, outcome, warning, status: found.status };
   };
-  const well = { state: 'succeeded', outcome: 'done', warning: null };
+  const success = { state: 'succeeded', outcome: 'done', warning: null };
 
-  for (const one of unmanaged) {
-    const start = one.kind === 'lxc' ? 'vzstart' : 'qmstart';
+  for (const item of unmanaged) {
+    const start = item.kind === 'lxc' ? 'vzstart' : 'qmstart';
 
-    it(`reports why a previously running guest is stopped (${one.kind})`, async () => {
+    it(`reports why a previously running guest is stopped (${item.kind})`, async () => {
       await service.admin('/tasks/fault', { kind: 'fail', type: start, error: 'start failed: exit code 1' });
-      assert.deepEqual(await rolledBack(one), {
+      assert.deepEqual(await rolledBack(item), {
         state: 'succeeded',
         outcome: 'done_with_warnings',
         warning: [
           approvedActionMessages.rolledBack(),
           approvedActionMessages.notRestarted({ status: 'stopped' }),
-          changeServiceMessages.haTaskFailed({ node: one.node, error: 'start failed: exit code 1' }),
+          changeServiceMessages.haTaskFailed({ node: item.node, error: 'start failed: exit code 1' }),
         ].join(' '),
         status: 'stopped',
       });
     });
 
-    it(`waits until the guest runs, however long its start takes (${one.kind})`, async () => {
+    it(`waits until the guest runs, however long its start takes (${item.kind})`, async () => {
       await service.admin('/tasks/fault', { kind: 'slow', type: start, factor: 20 });
-      assert.deepEqual(await rolledBack(one), { ...well, status: 'running' });
+      assert.deepEqual(await rolledBack(item), { ...success, status: 'running' });
     });
 
-    it(`leaves a stopped guest stopped (${one.kind})`, async () => {
-      assert.deepEqual(await rolledBack(one, { isOff: true }), { ...well, status: 'stopped' });
+    it(`leaves a stopped guest stopped (${item.kind})`, async () => {
+      assert.deepEqual(await rolledBack(item, { isOff: true }), { ...success, status: 'stopped' });
     });
   }
 
@@ -214,7 +214,7 @@ describe('rolling back a snapshot with two people', () => {
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmstart' });
     for (const isOff of [false, true])
       assert.deepEqual(await rolledBack(unmanaged[0], { withMemory: true, isOff }), {
-        ...well,
+        ...success,
         status: 'running',
       });
   });
@@ -260,7 +260,7 @@ describe('rolling back a snapshot with two people', () => {
     const id = await approved();
     await service.admin('/fault', { kind: 'lostReply', path: '/nodes/pve1/qemu/103/snapshot' });
     await send('tom', 'POST', `/${id}/execute`, target);
-    const { outcome } = await ended(id);
+    const { outcome } = await finished(id);
     assert.equal(outcome, 'done');
     const { counts } = service.simulator.requests.get('lab') ?? {};
     const writeCalls = Object.entries(counts?.byPath ?? {}).filter(([path]) => path.includes('/rollback'));

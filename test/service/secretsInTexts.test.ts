@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
 
 const secret = 'hunter2x';
 const notes = `Database, password=${secret}\nroot password: ${secret}\nOwner: ops`;
@@ -30,7 +30,7 @@ describe('secrets in texts from Proxmox', function () {
     task.log.push(`update VM 103: -cipassword ${secret}`, `tool --password ${secret}`);
     lab().tasks.finish(task, Date.now(), `command 'tool --password ${secret}' failed: exit code 1`);
     upid = task.upid;
-    await switchOn(service);
+    await enableWrites(service);
     await service.request('mira', 'POST', '/fleet/refresh');
   });
   after(async () => {

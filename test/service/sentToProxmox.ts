@@ -14,7 +14,7 @@ import type { IntentService, Person } from './intentHarness.ts';
  * The actual state of the simulated cluster after a change: unchanged, as desired, pending until the guest's next
  * start, or in between.
  */
-export type Truth = 'before' | 'wanted' | 'waiting' | 'between';
+export type ActualState = 'before' | 'wanted' | 'waiting' | 'between';
 
 /** The result that the aggregator reports for a change. */
 export type Reported = Pick<RunItem, 'status' | 'outcome' | 'message'>;
@@ -25,14 +25,14 @@ export interface ChangeRequest {
   readonly route: string;
   readonly body: object;
   /** Returns the reported result of each step; `null` while there is none. */
-  ends(): Promise<readonly Reported[] | null>;
+  results(): Promise<readonly Reported[] | null>;
 }
 
 /** The parts of the test service that the cases use. */
 export type ServiceClient = Pick<IntentService, 'simulator' | 'request'>;
 
 /** A test case for one kind of call to Proxmox. */
-export interface Sent {
+export interface CallCase {
   /**
    * What performs the change: a task started by the call, the call itself (which changes guest settings or other
    * configuration), or HA in a task of its own.
@@ -43,13 +43,13 @@ export interface Sent {
   /** Whether it removes several disks in sequence, and can fail in between. */
   readonly removesDisks?: true;
   /** Whether it uses the next free VMID, so that Proxmox rejects one of two concurrent calls. */
-  readonly takesNumber?: true;
+  readonly usesNextVmid?: true;
   /** Creates the guest that the case acts on. */
   prepare(vmid: number): void | Promise<void>;
   changeRequest(vmid: number): ChangeRequest;
   /** Returns the operation as a step, for runs with several steps. */
   step?(vmid: number): OperateStep;
-  truth(vmid: number): Truth;
+  actualState(vmid: number): ActualState;
 }
 
 type PutGuest = (spec: Partial<GuestSpec> & Pick<GuestSpec, 'vmid'>) => void;
@@ -59,38 +59,38 @@ const to = 'pve2';
 const gone = { status: '', lock: null } as const;
 
 /** Returns a case for every kind of call that targets one guest, by description. */
-export function sentForGuests(service: ServiceClient): Readonly<Record<string, Sent>> {
+export function guestCallCases(service: ServiceClient): Readonly<Record<string, CallCase>> {
   const cluster = worldOf(service, 'lab');
   const world = (vmid: number): GuestWorld | undefined => cluster.guests.get(vmid);
-  const known = (vmid: number): GuestWorld => {
+  const knownState = (vmid: number): GuestWorld => {
     const guest = world(vmid);
     assert.ok(guest, String(vmid));
     return guest;
   };
   const put: PutGuest = (spec) => void putGuest(cluster, { node: from, ...spec });
   /** Returns the operation cases for one guest type. */
-  const operations = (type: 'qemu' | 'lxc'): Readonly<Record<string, Sent>> => {
+  const operations = (type: 'qemu' | 'lxc'): Readonly<Record<string, CallCase>> => {
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     const started = new Map<number, number | null>();
     const operation = (
       name: OperateStep['verb'],
       spec: Partial<GuestSpec>,
       options: (vmid: number) => Record<string, unknown>,
-      isSo: (guest: GuestWorld, vmid: number) => boolean,
-    ): Sent => {
+      matches: (guest: GuestWorld, vmid: number) => boolean,
+    ): CallCase => {
       const step = (vmid: number): OperateStep => ({ verb: name, vmid, options: options(vmid) });
       return {
         by: 'task',
         prepare(vmid) {
           put({ vmid, type, ...spec });
-          started.set(vmid, known(vmid).startedAtMs);
+          started.set(vmid, knownState(vmid).startedAtMs);
         },
         step,
         changeRequest: (vmid) => runOf(service, [step(vmid)]),
-        truth(vmid) {
-          const guest = known(vmid);
+        actualState(vmid) {
+          const guest = knownState(vmid);
           if (guest.lock !== null) return 'between';
-          if (isSo(guest, vmid)) return 'wanted';
+          if (matches(guest, vmid)) return 'wanted';
           return (spec.status === 'stopped') === (guest.startedAtMs === null) ? 'before' : 'between';
         },
       };
@@ -101,7 +101,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     const isOff = ({ status }: GuestWorld): boolean => status === 'stopped';
     const isNew = ({ startedAtMs }: GuestWorld, vmid: number): boolean =>
       startedAtMs !== null && startedAtMs !== started.get(vmid);
-    const isThere = (_guest: GuestWorld, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
+    const isOnTarget = (_guest: GuestWorld, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
     const clone = operation(
       'clone',
       off,
@@ -115,8 +115,8 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       [`shutting a ${label} down`]: operation('shutdown', {}, none, isOff),
       [`stopping a ${label}`]: operation('stop', {}, none, isOff),
       [`restarting a ${label}`]: operation('reboot', {}, none, isNew),
-      [`moving a running ${label}`]: operation('migrate', {}, () => ({ target: to }), isThere),
-      [`moving a stopped ${label}`]: operation('migrate', off, () => ({ target: to }), isThere),
+      [`moving a running ${label}`]: operation('migrate', {}, () => ({ target: to }), isOnTarget),
+      [`moving a stopped ${label}`]: operation('migrate', off, () => ({ target: to }), isOnTarget),
       [`taking a snapshot of a ${label}`]: operation(
         'snapshot',
         { storage: 'local-zfs' },
@@ -146,12 +146,12 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       ),
       [`cloning a ${label}`]: {
         ...clone,
-        takesNumber: true,
+        usesNextVmid: true,
         // The new guest gets the next free VMID, and its name when the task ends.
-        truth(vmid) {
+        actualState(vmid) {
           const copy = [...cluster.guests.values()].find(({ name }) => name === `copy-${vmid}`);
           if (copy !== undefined) return copy.lock === null ? 'wanted' : 'between';
-          return known(vmid).lock === null ? 'before' : 'between';
+          return knownState(vmid).lock === null ? 'before' : 'between';
         },
       },
     };
@@ -159,22 +159,22 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
   /** Returns a case for a change from an intent document. */
   const document = (
     diff: (vmid: number) => object,
-    rest: Pick<Sent, 'truth'> & Partial<Pick<Sent, 'prepare' | 'by'>>,
-  ): Sent => ({
+    rest: Pick<CallCase, 'actualState'> & Partial<Pick<CallCase, 'prepare' | 'by'>>,
+  ): CallCase => ({
     by: 'task',
     prepare: () => {},
     changeRequest: (vmid) => applied(service, diff(vmid)),
     ...rest,
   });
-  const isMade = (vmid: number): Truth => {
+  const creationState = (vmid: number): ActualState => {
     const guest = world(vmid);
     if (guest === undefined) return 'before';
     return guest.lock === null ? 'wanted' : 'between';
   };
   const desiredSettings = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
   /** Returns how much of {@link desiredSettings} a guest has. */
-  const settingsState = (vmid: number): Truth => {
-    const { config, pending } = known(vmid);
+  const settingsState = (vmid: number): ActualState => {
+    const { config, pending } = knownState(vmid);
     const has = (values: ReadonlyMap<string, string | null>) => [
       values.get('description')?.trim() === 'changed',
       values.get('tags') === 'web',
@@ -186,7 +186,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     if (next.every(Boolean)) return 'waiting';
     return next.some(Boolean) ? 'between' : 'before';
   };
-  const changed = (type: 'qemu' | 'lxc', status: string): Sent =>
+  const changed = (type: 'qemu' | 'lxc', status: string): CallCase =>
     document(
       (vmid) => ({
         op: 'update',
@@ -197,21 +197,21 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
           ...(type === 'lxc' ? { nics: [{ name: 'eth0', bridge: 'vmbr0', tag: 42 }] } : {}),
         },
       }),
-      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), truth: settingsState },
+      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), actualState: settingsState },
     );
-  const larger = (type: 'qemu' | 'lxc', key: string): Sent =>
+  const larger = (type: 'qemu' | 'lxc', key: string): CallCase =>
     document((vmid) => ({ op: 'update', kind: type, payload: { vmid, disk_gb: 2 } }), {
       prepare: (vmid) => put({ vmid, type }),
-      truth: (vmid) => (known(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
+      actualState: (vmid) => (knownState(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
     });
   /** Returns a case for an action that is requested and approved first. */
   const guarded = (
     type: 'qemu' | 'lxc',
     request: object,
     spec: Partial<GuestSpec>,
-    truth: Sent['truth'],
+    actualState: CallCase['actualState'],
     addTo: (vmid: number) => void = () => undefined,
-  ): Sent => {
+  ): CallCase => {
     const requests = new Map<number, string>();
     const target = (vmid: number) => ({ vmid, node: from, kind: type, ...request });
     return {
@@ -219,7 +219,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       async prepare(vmid) {
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
-        if ('action' in request) known(vmid).config.set('cores', '7');
+        if ('action' in request) knownState(vmid).config.set('cores', '7');
         const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
           ...target(vmid),
           cluster: 'lab',
@@ -235,7 +235,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
           person: 'tom',
           route: `${path}/execute`,
           body: target(vmid),
-          async ends() {
+          async results() {
             const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
             const { state, outcome, error, warning } = request;
             // A request that Proxmox rejected can be executed again.
@@ -247,28 +247,28 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
           },
         };
       },
-      truth,
+      actualState,
     };
   };
-  const isGone = (vmid: number): Truth => {
+  const isGone = (vmid: number): ActualState => {
     const { lock } = world(vmid) ?? gone;
     const guest = world(vmid);
     if (guest === undefined) return 'wanted';
-    const isWhole = disksOf(guest.type, guest.config).every(
+    const isIntact = disksOf(guest.type, guest.config).every(
       ({ volid }) => cluster.volumes.find(from, volid) !== undefined,
     );
-    return lock === 'destroyed' || !isWhole ? 'between' : 'before';
+    return lock === 'destroyed' || !isIntact ? 'between' : 'before';
   };
   const addDisk = (vmid: number): void => {
-    const { type, config } = known(vmid);
+    const { type, config } = knownState(vmid);
     const { volid } = cluster.volumes.allocate(from, 'nas', {
       ...{ vmid, type, sizeBytes: 1024 ** 3, nowMs: Date.now() },
     });
     const [key, rest] = type === 'lxc' ? ['mp0', ',mp=/srv'] : ['scsi1', ''];
     config.set(key, `${volid}${rest},size=1G`);
   };
-  const isBack = (vmid: number): Truth => {
-    const { lock, config } = known(vmid);
+  const rollbackState = (vmid: number): ActualState => {
+    const { lock, config } = knownState(vmid);
     if (lock !== null) return 'between';
     return config.get('cores') === '7' ? 'before' : 'wanted';
   };
@@ -278,11 +278,11 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
     snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
   };
   const machine = operations('qemu');
-  const plain = (name: OperateStep['verb'], status: string, isSo: (guest: GuestWorld) => boolean): Sent => ({
+  const plain = (name: OperateStep['verb'], status: string, matches: (guest: GuestWorld) => boolean): CallCase => ({
     by: 'task',
     prepare: (vmid) => put({ vmid, status }),
     changeRequest: (vmid) => runOf(service, [{ verb: name, vmid }]),
-    truth: (vmid) => (isSo(known(vmid)) ? 'wanted' : 'before'),
+    actualState: (vmid) => (matches(knownState(vmid)) ? 'wanted' : 'before'),
   });
   return {
     'creating a VM': document(
@@ -291,7 +291,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         kind: 'qemu',
         payload: { vmid, node: from, name: `vm-${vmid}`, memory_mib: 512, storage: 'nas', disk_gb: 1 },
       }),
-      { truth: isMade },
+      { actualState: creationState },
     ),
     'creating a container': document(
       (vmid) => ({
@@ -306,7 +306,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
           disk_gb: 1,
         },
       }),
-      { truth: isMade },
+      { actualState: creationState },
     ),
     ...Object.fromEntries(
       (['qemu', 'lxc'] as const).map((kind) => [
@@ -317,7 +317,7 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
             kind,
             payload: { vmid, node: from, name: `c-${vmid}`, template_vmid: vmid + 10_000 },
           }),
-          { truth: isMade, prepare: (vmid) => put({ vmid: vmid + 10_000, type: kind, template: true }) },
+          { actualState: creationState, prepare: (vmid) => put({ vmid: vmid + 10_000, type: kind, template: true }) },
         ),
       ]),
     ),
@@ -330,8 +330,8 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
         }),
         {
           prepare: (vmid) => put({ vmid: vmid + 10_000, template: true }),
-          truth(vmid) {
-            if (isMade(vmid) !== 'wanted') return isMade(vmid);
+          actualState(vmid) {
+            if (creationState(vmid) !== 'wanted') return creationState(vmid);
             const settings = settingsState(vmid);
             return settings === 'before' ? 'between' : settings;
           },
@@ -349,15 +349,15 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       ...guarded('lxc', {}, {}, isGone, addDisk),
       removesDisks: true,
     },
-    'rolling a VM back': guarded('qemu', rollback, withSnapshot, isBack),
-    'rolling a container back': guarded('lxc', rollback, withSnapshot, isBack),
+    'rolling a VM back': guarded('qemu', rollback, withSnapshot, rollbackState),
+    'rolling a container back': guarded('lxc', rollback, withSnapshot, rollbackState),
     ...machine,
     ...operations('lxc'),
-    ...sentForHa(service, put),
+    ...haCallCases(service, put),
     'resetting a VM': {
       ...plain('reset', 'running', () => false),
       // A reset restarts only the guest OS.
-      truth: (vmid) =>
+      actualState: (vmid) =>
         [...cluster.tasks.all].some(
           ({ type, id, status }) =>
             type === 'qmreset' && id === String(vmid) && /^(?:OK|WARNINGS)/.test(status ?? ''),
@@ -369,10 +369,10 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
       by: 'note',
       prepare(vmid) {
         put({ vmid });
-        known(vmid).pending.set('cores', '7');
+        knownState(vmid).pending.set('cores', '7');
       },
       changeRequest: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
-      truth: (vmid) => (known(vmid).pending.has('cores') ? 'before' : 'wanted'),
+      actualState: (vmid) => (knownState(vmid).pending.has('cores') ? 'before' : 'wanted'),
     },
     'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
     'resuming a VM': plain('resume', 'paused', ({ status }) => status === 'running'),
@@ -380,15 +380,15 @@ export function sentForGuests(service: ServiceClient): Readonly<Record<string, S
 }
 
 /** Returns the cases for guests that HA manages or is about to manage. */
-function sentForHa(service: ServiceClient, put: PutGuest): Readonly<Record<string, Sent>> {
+function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<string, CallCase>> {
   const { guests, store } = worldOf(service, 'lab');
   const entry = (vmid: number) => store.resources.get(`vm:${vmid}`);
   const sent = (
-    by: Sent['by'],
+    by: CallCase['by'],
     spec: Partial<GuestSpec>,
     step: Pick<OperateStep, 'verb' | 'options'>,
-    isSo: (vmid: number) => boolean,
-  ): Sent => ({
+    matches: (vmid: number) => boolean,
+  ): CallCase => ({
     by,
     async prepare(vmid) {
       put({ vmid, ...spec });
@@ -401,13 +401,13 @@ function sentForHa(service: ServiceClient, put: PutGuest): Readonly<Record<strin
       });
     },
     changeRequest: (vmid) => runOf(service, [{ ...step, vmid }]),
-    truth: (vmid) => (isSo(vmid) ? 'wanted' : 'before'),
+    actualState: (vmid) => (matches(vmid) ? 'wanted' : 'before'),
   });
   const started = { ha: { state: 'started' } } as const;
   const stopped = { status: 'stopped', ha: { state: 'stopped' } } as const;
-  const isNow = (status: string) => (vmid: number) => guests.get(vmid)?.status === status;
-  const isThere = (vmid: number): boolean => store.guestNodes.get(vmid) === to;
-  const there = { target: to };
+  const hasStatus = (status: string) => (vmid: number) => guests.get(vmid)?.status === status;
+  const isOnTarget = (vmid: number): boolean => store.guestNodes.get(vmid) === to;
+  const targetOptions = { target: to };
   return {
     'adding a guest to HA': sent('note', {}, { verb: 'add_to_ha' }, (vmid) => entry(vmid) !== undefined),
     'removing a guest from HA': sent('note', started, { verb: 'remove_from_ha' }, (vmid) => !entry(vmid)),
@@ -421,13 +421,13 @@ function sentForHa(service: ServiceClient, put: PutGuest): Readonly<Record<strin
       'ha',
       stopped,
       { verb: 'set_ha_state', options: { state: 'started' } },
-      isNow('running'),
+      hasStatus('running'),
     ),
-    'having HA move a guest': sent('ha', started, { verb: 'migrate_with_ha', options: there }, isThere),
-    'having HA relocate a guest': sent('ha', started, { verb: 'relocate_with_ha', options: there }, isThere),
-    'starting an HA guest': sent('task', stopped, { verb: 'start' }, isNow('running')),
-    'shutting an HA guest down': sent('task', started, { verb: 'shutdown' }, isNow('stopped')),
-    'moving an HA guest': sent('task', started, { verb: 'migrate', options: there }, isThere),
+    'having HA move a guest': sent('ha', started, { verb: 'migrate_with_ha', options: targetOptions }, isOnTarget),
+    'having HA relocate a guest': sent('ha', started, { verb: 'relocate_with_ha', options: targetOptions }, isOnTarget),
+    'starting an HA guest': sent('task', stopped, { verb: 'start' }, hasStatus('running')),
+    'shutting an HA guest down': sent('task', started, { verb: 'shutdown' }, hasStatus('stopped')),
+    'moving an HA guest': sent('task', started, { verb: 'migrate', options: targetOptions }, isOnTarget),
   };
 }
 
@@ -439,14 +439,14 @@ export function worldOf(service: ServiceClient, name: string): ClusterWorld {
 export function runOf(
   service: ServiceClient,
   steps: readonly OperateStep[],
-  { cluster = 'lab', atOnce = 1 }: { readonly cluster?: string; readonly atOnce?: number } = {},
+  { cluster = 'lab', concurrency = 1 }: { readonly cluster?: string; readonly concurrency?: number } = {},
 ): ChangeRequest {
   const uuid = randomUUID();
   return {
     person: 'mira',
     route: '/operate',
-    body: { run_uuid: uuid, cluster, steps, at_once: atOnce },
-    ends: () => endsOfRun(service, uuid),
+    body: { run_uuid: uuid, cluster, steps, at_once: concurrency },
+    results: () => runResults(service, uuid),
   };
 }
 
@@ -457,11 +457,11 @@ export function applied(service: ServiceClient, diff: object): ChangeRequest {
     person: 'mira',
     route: '/intent/apply?cluster=lab&wait=false',
     body: { run_uuid: uuid, diffs: [diff] },
-    ends: () => endsOfRun(service, uuid),
+    results: () => runResults(service, uuid),
   };
 }
 
-async function endsOfRun(service: ServiceClient, uuid: string): Promise<readonly Reported[] | null> {
+async function runResults(service: ServiceClient, uuid: string): Promise<readonly Reported[] | null> {
   const { state, results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
     .body as unknown as IntentRun;
   return state === 'done' ? results : null;

@@ -7,7 +7,7 @@ import { WebSocket } from 'ws';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { findProxy } from '../../scripts/lib/proxies.mjs';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Certificate, createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { SocketReader } from '../support/consoles/socketReader.ts';
@@ -109,7 +109,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
       headers: { 'x-proxbox-api-key': key },
       body: JSON.stringify({
         netbox_to_proxmox_enabled: true,
-        netbox_to_proxmox_typed_confirmation: writesPhrase,
+        netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
         endpoints: [{ cluster: 'lab', allow_writes: true }],
       }),
     });

@@ -4,7 +4,7 @@ import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { type Permission, permissions } from '../../src/contract/intent/permissions.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import type { OptionChoice } from '../../src/contract/operate/optionChoices.ts';
 import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
 
@@ -12,7 +12,7 @@ const destroy = { vmid: 105, node: 'pve2', kind: 'qemu' };
 const rollback = { vmid: 103, node: 'pve1', kind: 'qemu', action: 'rollback', snapshot: 'nightly' };
 const requests = '/intent/deletion-requests';
 const everything = [...permissions];
-const allButAdmin = everything.filter((one) => one !== 'admin');
+const allButAdmin = everything.filter((item) => item !== 'admin');
 const trustedPlugin: Permission[] = [
   'view',
   'netbox_plugin',
@@ -35,7 +35,7 @@ describe('the two-person rule over HTTP', function () {
     backend = await setting.open(['lab'], { approvals, rateLimitPerMinute: 100_000 });
     await backend.admin.call('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
@@ -53,7 +53,7 @@ describe('the two-person rule over HTTP', function () {
   };
   const issue = (actor: string, list: readonly Permission[]): Promise<string> =>
     onServer('create', '--actor', actor, '--permissions', list.join());
-  const mint = async (by: string, actor: string, list: readonly Permission[]): Promise<string> =>
+  const issueKey = async (by: string, actor: string, list: readonly Permission[]): Promise<string> =>
     String((await call(by, 'POST', '/auth/keys', { actor, permissions: list })).body.raw_key);
   const file = (key: string, target: object) => call(key, 'POST', requests, { cluster: 'lab', ...target });
 
@@ -78,7 +78,7 @@ describe('the two-person rule over HTTP', function () {
     await open();
     const optional = ['authorize_deletion_request', 'netbox_plugin', 'admin'] as const;
     const requesting: Permission[] = ['view', 'intent_delete_vm', 'intent_update_vm'];
-    const others = everything.filter((one) => !optional.some((each) => each === one));
+    const others = everything.filter((item) => !optional.some((each) => each === item));
     for (const base of [requesting, others])
       for (let bits = 0; bits < 2 ** optional.length; bits += 1) {
         const list = [...base, ...optional.filter((_, bit) => (bits >> bit) % 2 === 1)];
@@ -163,13 +163,13 @@ describe('the two-person rule over HTTP', function () {
     it('accepts no pair of keys that one administrator can obtain', async () => {
       await open({ strict: true });
       const own = await issue('ada', everything);
-      const disguised = await mint(own, 'root on the machine', everything);
+      const disguised = await issueKey(own, 'root on the machine', everything);
       const { key_id: taken } = (await call(await issue('netbox', trustedPlugin), 'GET', '/me')).body;
       const keys = [
         own,
-        await mint(own, 'puppet', everything),
-        await mint(disguised, 'distant', everything),
-        await mint(own, 'netbox-2', trustedPlugin),
+        await issueKey(own, 'puppet', everything),
+        await issueKey(disguised, 'distant', everything),
+        await issueKey(own, 'netbox-2', trustedPlugin),
         String((await call(own, 'POST', `/auth/keys/${taken}/rotate`)).body.raw_key),
       ];
       for (const [first, requester] of keys.entries())
@@ -180,12 +180,12 @@ describe('the two-person rule over HTTP', function () {
     it('accepts a key again once it was rotated on the server', async () => {
       await open({ strict: true });
       const ada = await issue('ada', everything);
-      const minted = await mint(ada, 'mira', allButAdmin);
-      assert.equal((await file(minted, destroy)).body.reason, 'key_not_issued_on_server');
+      const issued = await issueKey(ada, 'mira', allButAdmin);
+      assert.equal((await file(issued, destroy)).body.reason, 'key_not_issued_on_server');
       const rotated = await onServer(
         'rotate',
         '--id',
-        String((await call(minted, 'GET', '/me')).body.key_id),
+        String((await call(issued, 'GET', '/me')).body.key_id),
       );
       assert.equal(await getsApproved(rotated, ada, destroy), true);
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
-import { sendRemoval } from '../../src/aggregator/changes/operations/sendRemoval.ts';
+import { sendDelete } from '../../src/aggregator/changes/operations/sendRemoval.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendVerb.ts';
 import { requestActions } from '../../src/contract/intent/deletionRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
@@ -16,8 +16,8 @@ import { putGuest } from '../support/putGuest.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
-import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
-import { applied, type ChangeRequest, runOf, sentForGuests, worldOf } from './sentToProxmox.ts';
+import { type IntentService, startIntentService, enableWrites } from './intentHarness.ts';
+import { applied, type ChangeRequest, runOf, guestCallCases, worldOf } from './sentToProxmox.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -27,7 +27,7 @@ function maySend({ sends = [], requires, requiresWithHa, settingsOf }: AuditedCa
 }
 
 /** Performs every kind of write through the aggregator's routes, and records what was requested and what Proxmox received. */
-class WriteTour {
+class WriteExerciser {
   readonly received: (ReceivedWrite & { readonly isHaGuest: boolean })[] = [];
   /** Operations, kinds of plans and request actions that were performed. */
   readonly performed = new Set<string>();
@@ -54,7 +54,7 @@ class WriteTour {
 
   async #guests(): Promise<void> {
     // One at a time: concurrent requests can share a guest list that was read before a case added its guest.
-    for (const [name, sent] of Object.entries(sentForGuests(this.#service))) {
+    for (const [name, sent] of Object.entries(guestCallCases(this.#service))) {
       const vmid = this.#nextVmid++;
       await sent.prepare(vmid);
       await this.#complete(sent.changeRequest(vmid), name);
@@ -115,7 +115,7 @@ class WriteTour {
   #haRulesAndArming(): Promise<void> {
     const { nodes, store } = worldOf(this.#service, 'prod');
     const bound = [...store.rules.values()].flatMap(({ resources }) => resources);
-    const sid = [...store.resources.keys()].find((one) => !bound.includes(one));
+    const sid = [...store.resources.keys()].find((item) => !bound.includes(item));
     const options = {
       type: 'node-affinity',
       resources: [sid],
@@ -162,7 +162,7 @@ class WriteTour {
   async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
     const { status, text } = await this.#service.request(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
     assert.ok(status < 300, `${name}: ${text}`);
-    const results = await eventually(changeRequest.ends, (ends) => ends !== null);
+    const results = await eventually(changeRequest.results, (results) => results !== null);
     for (const result of results ?? [])
       assert.match(result.status, /^(?:succeeded|delete-pending-approval)$/, `${name}: ${result.message}`);
     const {
@@ -178,26 +178,26 @@ class WriteTour {
 
 describe('the write calls that Proxmox receives', () => {
   let service: IntentService;
-  let tour: WriteTour;
+  let exerciser: WriteExerciser;
   before(async function () {
     this.timeout(240_000);
     service = await startIntentService({ clusters: ['lab', 'prod'] });
-    await switchOn(service, ['lab', 'prod']);
-    tour = new WriteTour(service);
-    await tour.run();
+    await enableWrites(service, ['lab', 'prod']);
+    exerciser = new WriteExerciser(service);
+    await exerciser.run();
   });
   after(() => service.stop());
 
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
-    assert.deepEqual([...tour.performed].sort(), [...operationNames, ...intentOps, ...requestActions].sort());
+    assert.deepEqual([...exerciser.performed].sort(), [...operationNames, ...intentOps, ...requestActions].sort());
   });
 
   it('are exactly the audited routes', () => {
-    assert.deepEqual([...new Set(tour.received.map(keyOf))].sort(), Object.keys(auditedCalls).sort());
+    assert.deepEqual([...new Set(exerciser.received.map(keyOf))].sort(), Object.keys(auditedCalls).sort());
   });
 
   it('never omit a parameter whose default deletes or overwrites something', () => {
-    const omitted = tour.received.flatMap((write) =>
+    const omitted = exerciser.received.flatMap((write) =>
       missingParameters(auditedCalls[keyOf(write)] ?? {}, write.params, write.isHaGuest).map(
         (name) => `${keyOf(write)} ${name}`,
       ),
@@ -206,7 +206,7 @@ describe('the write calls that Proxmox receives', () => {
   });
 
   it('have only audited parameters', () => {
-    const unaudited = tour.received.flatMap((write) =>
+    const unaudited = exerciser.received.flatMap((write) =>
       Object.keys(write.params)
         .filter((name) => !maySend(auditedCalls[keyOf(write)] ?? {}, name))
         .map((name) => `${keyOf(write)} ${name}`),
@@ -217,7 +217,7 @@ describe('the write calls that Proxmox receives', () => {
 
 describe('the audit of write calls', () => {
   it('has a verdict on every parameter that the simulator knows for an audited route', () => {
-    const unjudged = writeRoutes.flatMap((route) => {
+    const unreviewed = writeRoutes.flatMap((route) => {
       const audit = auditedCalls[keyOf(route)];
       if (audit === undefined) return [];
       const omitted = [...(audit.omits ?? []), ...Object.keys(audit.acceptedDefaults ?? {})];
@@ -225,7 +225,7 @@ describe('the audit of write calls', () => {
         .filter((name) => !maySend(audit, name.replace('[n]', '0')) && !omitted.includes(name))
         .map((name) => `${keyOf(route)} ${name}`);
     });
-    assert.deepEqual(unjudged, []);
+    assert.deepEqual(unreviewed, []);
   });
 
   it('covers every path that the senders of operations and plans let through', async () => {
@@ -237,7 +237,7 @@ describe('the audit of write calls', () => {
       await Promise.allSettled(
         [
           () => sendOperationCall(cluster, { path, params: {} }),
-          () => sendRemoval(cluster, path),
+          () => sendDelete(cluster, path),
           () => sendChange(cluster.api, { method: 'POST', path, params: {} }),
           () => sendChange(cluster.api, { method: 'PUT', path, params: {} }),
         ].map(async (send) => send()),

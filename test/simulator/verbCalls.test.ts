@@ -10,9 +10,9 @@ describe('the calls of verbs on guests', () => {
   for (const verb of guestOperationNames)
     it(`are played by the simulated clusters: ${verb}`, () => {
       const declared: GuestOperationDeclaration = guestOperations[verb];
-      const { path, method = 'POST', isRemoval, parameters = [] } = declared.call;
+      const { path, method = 'POST', isDelete: isRemoval, parameters = [] } = declared.call;
       const routes = kinds
-        .filter((kind) => kind === 'qemu' || declared.notForContainers === undefined)
+        .filter((kind) => kind === 'qemu' || declared.containerRejection === undefined)
         .map((kind) => {
           const filled = (typeof path === 'string' ? path : path[kind])
             .replace('{guest}', `/nodes/pve1/${kind}/105`)

@@ -6,7 +6,7 @@ import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
 import { issuersOf } from '../../src/aggregator/identity/keyMakers.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { firstStep, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
@@ -49,7 +49,7 @@ describeOnEngines('identity', (stores) => {
     const { ask, opened } = await start(await stores.next());
     await ask(miraKey, 'PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
     const { deletions, clock } = opened.writeSide!.store;

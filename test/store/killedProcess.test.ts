@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { configFor, eventually } from '../service/harness.ts';
-import { type IntentService, people, startIntentService, switchOn } from '../service/intentHarness.ts';
+import { type IntentService, people, startIntentService, enableWrites } from '../service/intentHarness.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -27,7 +27,7 @@ describe('an aggregator that is killed', () => {
     service = await startIntentService({
       store: { kind: 'postgres', url: await postgres.createDatabase() },
     });
-    await switchOn(service);
+    await enableWrites(service);
   });
   afterEach(async () => {
     for (const child of children.splice(0)) child.kill('SIGKILL');
@@ -109,7 +109,7 @@ describe('an aggregator that is killed', () => {
       .where('state', '=', 'executing')
       .where('lease_owner', 'not like', `${store.processId}/%`)
       .execute();
-    await intent.cleanup.round();
+    await intent.cleanup.runOnce();
   };
 
   const moments = [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
 import { eventually } from '../service/harness.ts';
-import { type IntentService, startIntentService, switchOn } from '../service/intentHarness.ts';
+import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -26,7 +26,7 @@ describe('several aggregators with one PostgreSQL database', () => {
   beforeEach(async () => {
     store = { kind: 'postgres', url: await postgres.createDatabase() };
     service = await startIntentService({ store, processes: 2, aheadMs });
-    await switchOn(service);
+    await enableWrites(service);
   });
   afterEach(() => service.stop());
 
@@ -122,7 +122,7 @@ describe('several aggregators with one PostgreSQL database', () => {
       assert.equal(started.status, 202, started.text);
       await eventually(read, ({ text }) => text.includes('UPID:'));
       const { cleanup: keeper } = service.opened[1]!.writeSide!.intent;
-      await keeper.round();
+      await keeper.runOnce();
       await keeper.settled();
       const ended = await eventually(read, ({ body: { state } }) => state === 'done');
       assert.equal(ended.body.overall, 'succeeded', ended.text);

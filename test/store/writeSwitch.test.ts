@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
-import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, viewerKey, type WriteServer } from './support/writeServer.ts';
@@ -27,7 +27,7 @@ describeOnEngines('write access', (stores) => {
     assert.deepEqual([off.status, off.body.reason], [403, 'writes_disabled']);
     await ask(miraKey, 'PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
-      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
     });
     const closed = await ask(miraKey, 'POST', '/intent/apply?cluster=lab', apply);
     assert.deepEqual([closed.status, closed.body.reason], [403, 'endpoint_writes_disabled']);
@@ -38,7 +38,7 @@ describeOnEngines('write access', (stores) => {
     const reasonWhen = async (isOn: boolean): Promise<unknown> => {
       await ask(miraKey, 'PATCH', '/intent/settings', {
         netbox_to_proxmox_enabled: true,
-        netbox_to_proxmox_typed_confirmation: writesPhrase,
+        netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
         endpoints: [{ cluster: 'lab', allow_writes: isOn }],
       });
       const apply = { run_uuid: 'r-1', diffs: [{ op: 'delete', kind: 'qemu', payload: { vmid: 105 } }] };
@@ -50,7 +50,7 @@ describeOnEngines('write access', (stores) => {
 
   it('requires the exact confirmation phrase', async () => {
     const { ask } = server;
-    for (const typed of [undefined, '', 'yes', ` ${writesPhrase}`, writesPhrase.toUpperCase()]) {
+    for (const typed of [undefined, '', 'yes', ` ${enableWritesPhrase}`, enableWritesPhrase.toUpperCase()]) {
       const reply = await ask(miraKey, 'PATCH', '/intent/settings', {
         netbox_to_proxmox_enabled: true,
         ...(typed === undefined ? {} : { netbox_to_proxmox_typed_confirmation: typed }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ClusterApi } from '../../src/aggregator/changes/intentCluster.ts';
-import { proxmoxSays } from '../../src/aggregator/changes/operations/proxmoxSays.ts';
+import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxSays.ts';
 import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
 import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
@@ -19,7 +19,7 @@ const apiOf = (answer: (path: string) => unknown): ClusterApi => ({
 describe('a long text from outside is read once', () => {
   it('as an error of Proxmox', () => {
     for (const run of [runOf('.'), runOf(' ')])
-      assert.ok(proxmoxSays(`a${run}b!\n`) === `Proxmox: a${run}b.`);
+      assert.ok(formatProxmoxError(`a${run}b!\n`) === `Proxmox: a${run}b.`);
   });
 
   it('as the reason of a failed migration', async () => {

@@ -7,7 +7,7 @@ import type { IntentStore } from '../store/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
 import type { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import type { DeletionService } from './approvals/deletionService.ts';
-import { endOfForgotten, forgottenAfterMs } from './forgottenEntries.ts';
+import { orphanedEntryResult, orphanedAfterMs } from './forgottenEntries.ts';
 
 /** Schedules the background cleanup of approval requests, runs and audit log entries. */
 
@@ -21,7 +21,7 @@ export interface CleanupSchedulerOptions {
   readonly recovery: RecoverRunOptions;
   readonly renewClock: () => Promise<void>;
   /** Delay between rounds. */
-  readonly everyMs: number;
+  readonly intervalMs: number;
 }
 
 /**
@@ -32,7 +32,7 @@ export interface CleanupSchedulerOptions {
 export class CleanupScheduler implements Disposable {
   readonly #options: CleanupSchedulerOptions;
   /** Work in progress, keyed by its subject. */
-  readonly #underWay = new Map<string, Promise<void>>();
+  readonly #inProgress = new Map<string, Promise<void>>();
   #timer: Disposable | null = null;
   #isDisposed = false;
 
@@ -41,11 +41,11 @@ export class CleanupScheduler implements Disposable {
   }
 
   start(): void {
-    void this.round().finally(() => this.#schedule());
+    void this.runOnce().finally(() => this.#schedule());
   }
 
   /** Starts all work that is due. Never rejects. */
-  async round(): Promise<void> {
+  async runOnce(): Promise<void> {
     const { store, journal, clock, requests, executor, recovery, renewClock, logger } = this.#options;
     try {
       await renewClock();
@@ -53,53 +53,53 @@ export class CleanupScheduler implements Disposable {
       // Without a reliable clock, no lease may be treated as expired.
       return logger.error('could not read the time from the store', { error });
     }
-    await this.#each(
+    await this.#processAll(
       'expired deletion requests',
       () => store.deletions.expired(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => requests.expire(record),
     );
-    await this.#each(
+    await this.#processAll(
       'tags of closed requests',
       () => store.deletions.listTagged(),
       ({ id }) => `mark ${id}`,
       (record) => requests.pendingTags.retry(record),
     );
-    await this.#each(
+    await this.#processAll(
       'abandoned deletions',
       () => store.deletions.abandoned(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => executor.recover(record),
     );
-    await this.#each(
+    await this.#processAll(
       'interrupted executions',
       () => store.deletions.listUnsent(),
       ({ id }) => `request ${id}`,
-      (record) => executor.goOn(record),
+      (record) => executor.resumeExecution(record),
     );
-    await this.#each(
+    await this.#processAll(
       'abandoned runs',
       () => store.runs.abandoned(clock.now()),
       (uuid) => `run ${uuid}`,
       (uuid) => recoverRun(uuid, recovery),
     );
-    await this.#each(
+    await this.#processAll(
       'incomplete audit log entries',
-      () => journal.listOpenBefore(clock.now() - forgottenAfterMs),
+      () => journal.listOpenBefore(clock.now() - orphanedAfterMs),
       ({ entry_id: id }) => `entry ${id}`,
-      (entry) => this.#endForgotten(entry),
+      (entry) => this.#completeOrphaned(entry),
     );
   }
 
-  async #endForgotten(entry: AuditRow): Promise<void> {
+  async #completeOrphaned(entry: AuditRow): Promise<void> {
     const { store, journal } = this.#options;
-    const end = await endOfForgotten(entry, store);
-    if (end !== null) await journal.complete(entry.entry_id, { ...end, outcome: { message: end.message } });
+    const result = await orphanedEntryResult(entry, store);
+    if (result !== null) await journal.complete(entry.entry_id, { ...result, outcome: { message: result.message } });
   }
 
   /** Resolves when all work in progress has finished. */
   async settled(): Promise<void> {
-    await Promise.all(this.#underWay.values());
+    await Promise.all(this.#inProgress.values());
   }
 
   dispose(): void {
@@ -109,31 +109,31 @@ export class CleanupScheduler implements Disposable {
 
   #schedule(): void {
     if (this.#isDisposed) return;
-    this.#timer = this.#options.clock.setTimeout(() => this.start(), this.#options.everyMs);
+    this.#timer = this.#options.clock.setTimeout(() => this.start(), this.#options.intervalMs);
   }
 
   /** Starts work for each item found. An item that fails is retried in the next round and does not block the others. */
-  async #each<T>(
-    what: string,
+  async #processAll<T>(
+    description: string,
     find: () => Promise<T[]>,
-    nameOf: (found: T) => string,
+    keyOf: (found: T) => string,
     handle: (found: T) => Promise<void>,
   ): Promise<void> {
     const { logger } = this.#options;
     try {
       for (const found of await find()) {
-        const name = nameOf(found);
+        const name = keyOf(found);
         if (this.#isDisposed) return;
-        if (this.#underWay.has(name)) continue;
+        if (this.#inProgress.has(name)) continue;
         const work = handle(found)
           .catch((error: unknown) =>
-            logger.error(`could not process one of the ${what}`, { which: name, error }),
+            logger.error(`could not process one of the ${description}`, { which: name, error }),
           )
-          .finally(() => this.#underWay.delete(name));
-        this.#underWay.set(name, work);
+          .finally(() => this.#inProgress.delete(name));
+        this.#inProgress.set(name, work);
       }
     } catch (error) {
-      logger.error(`could not look up the ${what}`, { error });
+      logger.error(`could not look up the ${description}`, { error });
     }
   }
 }

@@ -14,14 +14,14 @@ const nodeTime = z.object({ time: z.number() });
 const maxNodesQueried = 3;
 
 /** Returns a node's time in milliseconds since the epoch, or `null` when it cannot be read. */
-async function timeOfNode(api: Reader, node: string): Promise<number | null> {
-  const parsed = nodeTime.safeParse(await answerOf(api, `/nodes/${encodeURIComponent(node)}/time`));
+async function readNodeTime(api: Reader, node: string): Promise<number | null> {
+  const parsed = nodeTime.safeParse(await getOrNull(api, `/nodes/${encodeURIComponent(node)}/time`));
   return parsed.success ? parsed.data.time * 1000 : null;
 }
 
 /** Returns what a node's clock showed `ageS` seconds ago, rounded down; `null` if the node does not report its time. */
 export async function nodeTimeBefore(api: Reader, node: string, ageS: number): Promise<number | null> {
-  const nodeMs = await timeOfNode(api, node);
+  const nodeMs = await readNodeTime(api, node);
   return nodeMs === null ? null : Math.floor(nodeMs / 1000 - ageS);
 }
 
@@ -29,18 +29,18 @@ export async function nodeTimeBefore(api: Reader, node: string, ageS: number): P
  * Returns a cluster's time, or `null` when no node reports it. It serves to confirm the aggregator's clock, which may
  * be off by days after a boot.
  */
-export async function timeOfCluster(api: Reader): Promise<number | null> {
-  const nodes = await answerOf(api, '/nodes');
+export async function readClusterTime(api: Reader): Promise<number | null> {
+  const nodes = await getOrNull(api, '/nodes');
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(nodes) ? nodes : []);
   const online = rows.filter(({ status }) => status !== 'offline');
   for (const { node } of online.slice(0, maxNodesQueried)) {
-    const timeMs = await timeOfNode(api, node);
+    const timeMs = await readNodeTime(api, node);
     if (timeMs !== null) return timeMs;
   }
   return null;
 }
 
-async function answerOf(api: Reader, path: string): Promise<unknown> {
+async function getOrNull(api: Reader, path: string): Promise<unknown> {
   try {
     return await api.get(path);
   } catch (error) {

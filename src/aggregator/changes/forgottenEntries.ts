@@ -11,9 +11,9 @@ import { changeServiceMessages } from './changeServiceMessages.ts';
  * Age at which an open entry that no process is working on counts as orphaned. A later completion is ignored, so this
  * is well above the duration of any action.
  */
-export const forgottenAfterMs = 10 * 60_000;
+export const orphanedAfterMs = 10 * 60_000;
 
-export interface KnownEnd {
+export interface EntryResult {
   readonly result: AuditResult;
   readonly message: string;
 }
@@ -21,9 +21,9 @@ export interface KnownEnd {
 /** Extracts the run that an entry belongs to, or `null`. */
 const runSchema = z.object({ run_uuid: z.string().nullable().catch(null) }).catch({ run_uuid: null });
 
-const notDone: KnownEnd = { result: 'failed', message: changeServiceMessages.orphanedEntryNotDone() };
-const done: KnownEnd = { result: 'succeeded', message: changeServiceMessages.orphanedEntryDone() };
-const unknown: KnownEnd = {
+const notDone: EntryResult = { result: 'failed', message: changeServiceMessages.orphanedEntryNotDone() };
+const done: EntryResult = { result: 'succeeded', message: changeServiceMessages.orphanedEntryDone() };
+const unknown: EntryResult = {
   result: 'outcome_unknown',
   message: changeServiceMessages.orphanedEntryUnknown(),
 };
@@ -33,14 +33,14 @@ const unknown: KnownEnd = {
  * owner will complete the entry. For actions that change only the store, the store is conclusive. Apart from guest
  * tags, nothing is sent to Proxmox until its record references the entry.
  */
-export async function endOfForgotten(entry: AuditRow, store: IntentStore): Promise<KnownEnd | null> {
+export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): Promise<EntryResult | null> {
   const { entry_id: id, action, details_json: details } = entry;
   const { run_uuid: runUuid } = runSchema.parse(JSON.parse(details));
   if (/^(key|settings)_/.test(action)) return notDone;
   if (action === 'intent_run_cancel')
     return runUuid !== null && (await store.runs.find(runUuid))?.run.cancel_requested === 1 ? done : notDone;
   if (/^intent_run_(?:pause|resume)$/.test(action)) return unknown;
-  if (/^(?:intent|operate)(?:_|$)/.test(action)) return endOfChange(id, runUuid, store);
+  if (/^(?:intent|operate)(?:_|$)/.test(action)) return runEntryResult(id, runUuid, store);
   if (!/^deletion_request_(create|approve|reject|execute)$/.test(action)) return unknown;
   const step = await store.deletions.findStep(id);
   if (step === undefined) return notDone;
@@ -53,22 +53,22 @@ export async function endOfForgotten(entry: AuditRow, store: IntentStore): Promi
 }
 
 /** Derives the result of the entry for a run or one of its items. */
-async function endOfChange(
+async function runEntryResult(
   id: string,
   runUuid: string | null,
   { runs }: IntentStore,
-): Promise<KnownEnd | null> {
+): Promise<EntryResult | null> {
   const found = runUuid === null ? null : await runs.find(runUuid);
   if (found === null) return runUuid === null ? unknown : notDone;
   const { run, items } = found;
   if (run.audit_entry_id === id)
     return run.state === 'running' ? null : run.overall === 'succeeded' ? done : unknown;
-  const item = items.find((one) => one.audit_entry_id === id);
+  const item = items.find((candidate) => candidate.audit_entry_id === id);
   if (item === undefined) return notDone;
-  return item.ended_at_ms === null ? null : endOfItem(item);
+  return item.ended_at_ms === null ? null : itemEntryResult(item);
 }
 
-function endOfItem({ status, message }: RunItemRecord): KnownEnd {
+function itemEntryResult({ status, message }: RunItemRecord): EntryResult {
   if (status === 'succeeded') return done;
   return status === 'failed'
     ? { result: 'failed', message: `${changeServiceMessages.orphanedEntry()} ${message ?? ''}`.trim() }

@@ -4,25 +4,25 @@ export interface IntentActor {
   readonly actor: string;
   readonly keyId: string;
   /** The actor who created or last rotated the key, and could therefore use it; `null` when no other key was involved. */
-  readonly keyMadeBy: string | null;
+  readonly keyIssuer: string | null;
   /** All actors who could know the key, through any chain of issued keys. */
-  readonly keyMakers: readonly string[];
+  readonly keyIssuers: readonly string[];
   has(permission: string): boolean;
   /**
    * Looks the key up again, for work that outlives its request. Returns `null` once it is revoked, rotated or
    * expired.
    */
-  renewed(): Promise<IntentActor | null>;
+  refresh(): Promise<IntentActor | null>;
 }
 
 /** Ends the name under which the `keys` command records the operating system's user as the issuer of a key. */
 export const serverActorSuffix = ' on the machine';
 
 /** Returns whether an actor currently has a key with one of these permissions. */
-export type MayAct = (actor: string, permissions: readonly string[]) => Promise<boolean>;
+export type PermissionCheck = (actor: string, permissions: readonly string[]) => Promise<boolean>;
 
 /** Returns the current actor of a key; `null` when the key is no longer valid or belongs to another person. */
-export type ActorOfKey = (keyId: string, actor: string) => Promise<IntentActor | null>;
+export type ActorLookup = (keyId: string, actor: string) => Promise<IntentActor | null>;
 
 /** Returns the permission that a change requires, such as `intent_create_vm` or `intent_delete_lxc`. */
 export function permissionFor(op: 'create' | 'update' | 'delete', kind: 'qemu' | 'lxc'): string {

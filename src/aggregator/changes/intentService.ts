@@ -11,12 +11,12 @@ import { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import { DeletionService } from './approvals/deletionService.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
-import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
+import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import { ChangeRejectedError } from './intentRefusal.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operations/operateService.ts';
-import { makePlan, planSummary, seenOf } from './plan/makePlan.ts';
+import { makePlan, planSummary, fingerprintOf } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
@@ -29,9 +29,9 @@ export interface IntentServiceOptions {
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   /** Checks an actor's current permissions, for executions that outlive a process. */
-  readonly mayAct: MayAct;
+  readonly hasAnyPermission: PermissionCheck;
   /** Finds the key under which an interrupted run continues. Default: no key is valid. */
-  readonly actorOfKey?: ActorOfKey;
+  readonly findActorByKey?: ActorLookup;
   /** The clock shared by all processes that use the store. */
   readonly clock: Clock;
   /** Synchronizes that clock with the store. It is called before any lease is checked. */
@@ -40,15 +40,15 @@ export interface IntentServiceOptions {
   /** Identifies this process among those that share the store. */
   readonly owner: string;
   /** Whether an error means that the database server did not respond. Default: never. */
-  readonly isStoreAway?: (error: unknown) => boolean;
+  readonly isStoreUnavailable?: (error: unknown) => boolean;
   /** Interval between polls of a task. Default: one second. */
-  readonly taskPauseMs?: number;
+  readonly taskPollMs?: number;
   /** How long a task may be unreachable. Default: two minutes. */
   readonly taskTimeoutMs?: number;
 }
 
 /** How long a plan may be applied. */
-export const planLifeMs = 5 * 60_000;
+export const planTtlMs = 5 * 60_000;
 
 const deletionLeaseMs = 30_000;
 const cleanupIntervalMs = 15_000;
@@ -74,7 +74,7 @@ export class IntentService {
     const shared = { journal, settings, clock, logger, owner };
     const taskRunner = new TaskRunner({
       clock,
-      pollMs: options.taskPauseMs ?? 1_000,
+      pollMs: options.taskPollMs ?? 1_000,
       timeoutMs: options.taskTimeoutMs ?? 120_000,
       isClaimed: (upid) => store.runs.isTaskClaimed(upid),
     });
@@ -85,7 +85,7 @@ export class IntentService {
     this.runs = new RunEngine({
       ...shared,
       store,
-      isStoreAway: options.isStoreAway ?? (() => false),
+      isStoreUnavailable: options.isStoreUnavailable ?? (() => false),
       onDidChangeRun,
     });
     this.apply = new ApplyService({
@@ -99,8 +99,8 @@ export class IntentService {
       ...shared,
       ...tasks,
       store,
-      runs: this.runs,
-      actorOfKey: options.actorOfKey ?? (() => Promise.resolve(null)),
+      isRunning: this.runs,
+      findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       approvalBlocker: (cluster, step) => this.deletions.approvalBlocker(cluster, step),
     });
     this.executor = new DeletionExecutor({
@@ -108,7 +108,7 @@ export class IntentService {
       ...tasks,
       store: store.deletions,
       requests: this.deletions,
-      mayAct: options.mayAct,
+      hasAnyPermission: options.hasAnyPermission,
       leaseMs: deletionLeaseMs,
     });
     this.cleanup = new CleanupScheduler({
@@ -123,12 +123,12 @@ export class IntentService {
         ...tasks,
         store,
         clusterOf,
-        recoverOperation: (item, cluster, how) => this.operate.endOf(item, cluster, how),
+        recoverOperation: (item, cluster, how) => this.operate.recoverItem(item, cluster, how),
         continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
         runs: this.runs,
       },
       renewClock: options.renewClock ?? (() => Promise.resolve()),
-      everyMs: cleanupIntervalMs,
+      intervalMs: cleanupIntervalMs,
     });
   }
 
@@ -185,13 +185,13 @@ export class IntentService {
       openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
     });
     const createdMs = clock.now();
-    const expiresMs = createdMs + planLifeMs;
+    const expiresMs = createdMs + planTtlMs;
     await store.plans.save({
       plan_hash: plan.hash,
       diffs_hash: plan.diffsHash,
       cluster: cluster.key,
       actor: actor.actor,
-      seen_json: JSON.stringify(plan.changes.map(seenOf)),
+      seen_json: JSON.stringify(plan.changes.map(fingerprintOf)),
       created_at_ms: createdMs,
       expires_at_ms: expiresMs,
     });

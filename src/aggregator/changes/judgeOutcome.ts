@@ -6,14 +6,14 @@ import type { Outcome } from '../../contract/intent/outcome.ts';
  * How much of the desired state is visible in Proxmox. `waiting`: all of it, but some only after the next start.
  * `unclear`: it cannot be read, or may be another user's change.
  */
-export type Seen = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
+export type ObservedState = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
 
 /** What Proxmox reported about the call. `nothing`: the response was lost, and there is no task for it. */
 export type ReportedResult = 'well' | 'warnings' | 'error' | 'nothing';
 
 /** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
-export function deriveOutcome(seen: Seen, reported: ReportedResult): Outcome {
-  switch (seen) {
+export function deriveOutcome(observed: ObservedState, reported: ReportedResult): Outcome {
+  switch (observed) {
     case 'all':
       return reported === 'warnings' || reported === 'error' ? 'done_with_warnings' : 'done';
     case 'waiting':
@@ -29,7 +29,7 @@ export function deriveOutcome(seen: Seen, reported: ReportedResult): Outcome {
 }
 
 /** The result of a change: its outcome, and the corresponding published status. */
-export interface ChangeEnd {
+export interface ChangeResult {
   /** `null` if the step was skipped. */
   readonly outcome: Outcome | null;
   readonly status: 'succeeded' | 'failed' | 'outcome_unknown' | 'skipped' | 'cancelled';
@@ -37,7 +37,7 @@ export interface ChangeEnd {
   readonly message: string;
 }
 
-const published: Readonly<Record<Outcome, Pick<ChangeEnd, 'status' | 'reason'>>> = {
+const statusByOutcome: Readonly<Record<Outcome, Pick<ChangeResult, 'status' | 'reason'>>> = {
   done: { status: 'succeeded', reason: null },
   done_with_warnings: { status: 'succeeded', reason: 'task_warnings' },
   waits_for_restart: { status: 'succeeded', reason: 'waits_for_restart' },
@@ -51,13 +51,13 @@ const published: Readonly<Record<Outcome, Pick<ChangeEnd, 'status' | 'reason'>>>
  *
  * @param reason overrides the outcome's default reason
  */
-export function endWith(
-  seen: Seen,
+export function changeResult(
+  observed: ObservedState,
   reported: ReportedResult,
   message: string,
   reason: string | null | undefined = undefined,
-): ChangeEnd {
-  const outcome = deriveOutcome(seen, reported);
-  const { status, reason: usual } = published[outcome];
-  return { outcome, status, reason: reason === undefined ? usual : reason, message };
+): ChangeResult {
+  const outcome = deriveOutcome(observed, reported);
+  const { status, reason: defaultReason } = statusByOutcome[outcome];
+  return { outcome, status, reason: reason === undefined ? defaultReason : reason, message };
 }

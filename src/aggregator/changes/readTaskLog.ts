@@ -17,7 +17,7 @@ import { taskPath } from './tasks/upid.ts';
 const linesPerCall = 1_000;
 /** A longer log is cut at the beginning, because a task reports its failure at the end. */
 const maxLines = 2_000;
-const lineLength = 1_000;
+const maxLineLength = 1_000;
 /** Total time limit, for a log that grows faster than it can be read. Each call also has its own timeout. */
 const readTimeoutMs = 10_000;
 
@@ -27,14 +27,14 @@ const readTimeoutMs = 10_000;
  * Rejects with {@link ChangeRejectedError}: 502 when the node does not respond, 504 when reading takes too long.
  */
 export async function readTaskLog(cluster: IntentCluster, upid: string, clock: Clock): Promise<TaskLog> {
-  const rejection = (status: 502 | 504, reason: string, why: string): ChangeRejectedError =>
+  const rejection = (status: 502 | 504, reason: string, cause: string): ChangeRejectedError =>
     new ChangeRejectedError(
       status,
       reason,
-      changeServiceMessages.taskLogUnreadable({ cluster: cluster.key, error: why }),
+      changeServiceMessages.taskLogUnreadable({ cluster: cluster.key, error: cause }),
     );
   let timer: Disposable | null = null;
-  const late = new Promise<never>((_resolve, reject) => {
+  const timeout = new Promise<never>((_resolve, reject) => {
     const seconds = readTimeoutMs / 1000;
     timer = clock.setTimeout(
       () => reject(rejection(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
@@ -44,7 +44,7 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
   const path = taskPath(upid);
   try {
     // The status is read first, so that a task reported as stopped always has its complete log.
-    return await Promise.race([late, read(cluster, upid, path, clock)]);
+    return await Promise.race([timeout, read(cluster, upid, path, clock)]);
   } catch (error) {
     if (error instanceof HttpFailure) throw rejection(502, 'task_log_unreadable', error.message);
     throw error;
@@ -54,8 +54,8 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
 }
 
 async function read(cluster: IntentCluster, upid: string, path: string, clock: Clock): Promise<TaskLog> {
-  const state = await stateOf(cluster, path);
-  const { lines, isWhole } = await linesOf(cluster, path, clock);
+  const state = await readStatus(cluster, path);
+  const { lines, isComplete } = await readLines(cluster, path, clock);
   // A secret such as a private key spans lines, so the whole text is redacted at once.
   const reported = redactText(lines.join('\n')).split('\n');
   const tail = reported.slice(-maxLines);
@@ -64,12 +64,12 @@ async function read(cluster: IntentCluster, upid: string, path: string, clock: C
     upid,
     ...state,
     read_at: clock.now() / 1000,
-    lines: tail.map((line) => plainText(line, lineLength)),
-    left_out: isWhole ? (tail.length < reported.length ? 'beginning' : 'none') : 'end',
+    lines: tail.map((line) => plainText(line, maxLineLength)),
+    left_out: isComplete ? (tail.length < reported.length ? 'beginning' : 'none') : 'end',
   };
 }
 
-async function stateOf(
+async function readStatus(
   { api }: IntentCluster,
   path: string,
 ): Promise<Pick<TaskLog, 'state' | 'exit_status'>> {
@@ -82,11 +82,11 @@ async function stateOf(
   };
 }
 
-async function linesOf(
+async function readLines(
   { api }: IntentCluster,
   path: string,
   clock: Clock,
-): Promise<{ readonly lines: readonly string[]; readonly isWhole: boolean }> {
+): Promise<{ readonly lines: readonly string[]; readonly isComplete: boolean }> {
   const untilMs = clock.monotonicMs() + readTimeoutMs / 2;
   const lines: string[] = [];
   for (let start = 0; ; start += linesPerCall) {
@@ -94,7 +94,7 @@ async function linesOf(
     if (!Array.isArray(rows))
       throw new HttpFailure('unexpectedShape', 'the node', clusterProbeMessages.invalidTaskLog());
     lines.push(...parsePveRows(pveTaskLogLine, rows).rows.map(({ t }) => t ?? ''));
-    if (rows.length < linesPerCall) return { lines, isWhole: true };
-    if (clock.monotonicMs() >= untilMs) return { lines, isWhole: false };
+    if (rows.length < linesPerCall) return { lines, isComplete: true };
+    if (clock.monotonicMs() >= untilMs) return { lines, isComplete: false };
   }
 }

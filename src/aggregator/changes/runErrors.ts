@@ -1,7 +1,7 @@
 /** Errors that make a process stop working on a run. */
 
 /** Another process has taken over the run. This process must stop immediately and write nothing more about it. */
-export class RunLost extends Error {
+export class RunOwnershipLostError extends Error {
   constructor(uuid: string) {
     super(`run ${uuid} was taken over by another process`);
     this.name = 'RunLost';
@@ -9,7 +9,7 @@ export class RunLost extends Error {
 }
 
 /** This process is shutting down while Proxmox is still working. The run is recovered after the next start. */
-export class RunInterrupted extends Error {
+export class RunInterruptedError extends Error {
   constructor(what: string) {
     super(`the aggregator stopped following ${what}`);
     this.name = 'RunInterrupted';
@@ -17,7 +17,7 @@ export class RunInterrupted extends Error {
 }
 
 /** The store failed, for example because its disk is full. The run is taken over like one whose process died. */
-export class RunStoreFailure extends RunInterrupted {
+export class RunStoreError extends RunInterruptedError {
   constructor(uuid: string, cause: unknown) {
     super(`run ${uuid}, because the store failed`);
     this.name = 'RunStoreFailure';

@@ -12,5 +12,5 @@ export function requireRunPermissions(actor: IntentActor, { run, items }: RunWit
 }
 
 function permissionOf({ op, kind }: RunItemRecord): string {
-  return isOperationName(op) ? operationByName(op).on.permission : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
+  return isOperationName(op) ? operationByName(op).subjectKind.permission : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
 }

@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import {
   actorSchema,
-  noteOnPermissions,
+  permissionWarning,
   permissionListSchema,
   permissions,
 } from '../../contract/intent/permissions.ts';
@@ -90,7 +90,7 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
       return async ({ keys }, nowMs, warn) => {
         const expiresAtMs = days === null ? null : nowMs + days * dayMs;
         const key = await reported(() => keys.create({ ...wanted, expiresAtMs }, by));
-        const note = noteOnPermissions(wanted.permissions);
+        const note = permissionWarning(wanted.permissions);
         if (note !== null) warn(note);
         return key;
       };

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { OrphanedVm } from '../../netbox/plan.ts';
-import { isNumberFree } from '../changes/probe/guestNumber.ts';
+import { isVmidFree } from '../changes/probe/guestNumber.ts';
 import type { ClusterApiClient } from '../clusterPaths.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function confirmOrphans(
   for (const guest of orphans) {
     const cluster = clusters.find(({ key }) => key === guest.cluster);
     if (cluster === undefined) continue;
-    const isDeleted = guest.isReplaced || (await isNumberFree(cluster, guest.vmid).catch(() => false));
+    const isDeleted = guest.isReplaced || (await isVmidFree(cluster, guest.vmid).catch(() => false));
     if (isDeleted) confirmed.push(guest);
   }
   return confirmed;

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
-import { actorSchema, noteOnPermissions } from '../../contract/intent/permissions.ts';
+import { actorSchema, permissionWarning } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
 import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
@@ -120,13 +120,13 @@ function registerKeyRoutes(
     );
     await ring.refresh();
     reply.code(201);
-    return { ...toRow(stored, clock.now()), raw_key: key, note: noteOnPermissions(permissions) };
+    return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(permissions) };
   });
 
   registrar.route(identityRoutes.rotateKey, async ({ params }, request) => {
     const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
     await ring.refresh();
-    return { ...toRow(stored, clock.now()), raw_key: key, note: noteOnPermissions(stored.permissions) };
+    return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(stored.permissions) };
   });
 
   registrar.route(identityRoutes.revokeKey, async ({ params }, request, reply) => {

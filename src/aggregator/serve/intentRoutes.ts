@@ -15,7 +15,7 @@ import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
-import { asNetBoxMeans } from '../changes/netBoxWish.ts';
+import { normalizeNetBoxDiff } from '../changes/netBoxWish.ts';
 import { defaultConcurrency } from '../changes/operations/concurrency.ts';
 import { diffsHash } from '../changes/plan/planHash.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
@@ -87,7 +87,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       ? options.pluginChanges
       : undefined;
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
-    isPluginKey(identityOf(request)) ? diffs.map(asNetBoxMeans) : diffs;
+    isPluginKey(identityOf(request)) ? diffs.map(normalizeNetBoxDiff) : diffs;
   const toWire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
     toWireDeletion(record, await intent.store.deletions.history(record.id), {
       actor,
@@ -140,7 +140,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const started = await intent.operate.start(intent.chooseCluster(body), actorOf(request), {
         runUuid: body.run_uuid,
         steps: body.steps,
-        atOnce: body.at_once ?? defaultConcurrency(body.steps),
+        concurrency: body.at_once ?? defaultConcurrency(body.steps),
         drainNode: body.drain_node ?? null,
       });
       if (started.run.state === 'running') reply.code(202);
@@ -340,10 +340,10 @@ function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>
   return {
     actor,
     keyId: id,
-    keyMadeBy: madeBy,
-    keyMakers: makers,
+    keyIssuer: madeBy,
+    keyIssuers: makers,
     has: (permission) => permissions.some((granted) => granted === permission),
-    renewed: async () => {
+    refresh: async () => {
       const current = await renew();
       return current === null || current.id !== id || current.actor !== actor ? null : toActor(current, renew);
     },

@@ -7,7 +7,7 @@ import type { IntentActor } from '../changes/intentActor.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
-import { readOperatedGuest } from '../changes/operations/operatedGuest.ts';
+import { readGuestSubject } from '../changes/operations/operatedGuest.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
@@ -80,7 +80,7 @@ function registerRoutesFor(
       const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
       // If the guest cannot be read, the step reports that.
-      const guest = await readOperatedGuest(cluster.api, vmid).catch(() => null);
+      const guest = await readGuestSubject(cluster.api, vmid).catch(() => null);
       if (guest !== null && guest.kind !== kind)
         throw new ChangeRejectedError(
           404,
@@ -99,7 +99,7 @@ function registerRoutesFor(
           .start(cluster, actor, {
             runUuid: uuid,
             steps: [{ verb, vmid, options: optionsOf(verb, body ?? {}) }],
-            atOnce: 1,
+            concurrency: 1,
           })
           .catch((error: unknown) => {
             throw error instanceof ChangeRejectedError ? toCompatError(error) : error;
@@ -168,7 +168,7 @@ function optionsOf(verb: GuestOperation, body: Readonly<Record<string, unknown>>
   };
   if (verb === 'snapshot')
     provided.name ??= `netbox-${new Date().toISOString().slice(0, 19).replaceAll(/[:T]/g, '-')}`;
-  const { takes } = guestOperations[verb];
+  const { options: takes } = guestOperations[verb];
   return Object.fromEntries(Object.entries(provided).filter(([name]) => Object.hasOwn(takes, name)));
 }
 

@@ -1,7 +1,7 @@
 import type { Kysely, Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
-import { type IntentSettingsPatch, writesPhrase } from '../../contract/intent/settings.ts';
+import { type IntentSettingsPatch, enableWritesPhrase } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { ChangeRejectedError } from '../audit/refusedChange.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
@@ -67,11 +67,11 @@ export function settingsRepository(
       const action = { ...by, action: 'settings_change', target: 'settings:intent', details };
       return audit.change(action, async (tx) => {
         // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
-        const isWrong = phrase !== undefined && phrase !== '' && phrase !== writesPhrase;
-        if (isWrong || (changes.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
+        const isWrong = phrase !== undefined && phrase !== '' && phrase !== enableWritesPhrase;
+        if (isWrong || (changes.netbox_to_proxmox_enabled === true && phrase !== enableWritesPhrase))
           throw new SettingsChangeError(
             'typed_confirmation_missing',
-            storeMessages.confirmationMissing({ phrase: writesPhrase }),
+            storeMessages.confirmationMissing({ phrase: enableWritesPhrase }),
           );
         if (forbidsSelfApproval && changes.intent_apply_authorization_self_approve_allowed === true)
           throw new SettingsChangeError('self_approval_forbidden', storeMessages.selfApprovalForbidden());
@@ -92,7 +92,7 @@ async function readSettings(db: Kysely<StoreSchema>) {
   return {
     ...stored,
     // Writes are enabled only if the confirmation phrase is stored too.
-    netbox_to_proxmox_enabled: stored.netbox_to_proxmox_enabled && phrase === writesPhrase,
+    netbox_to_proxmox_enabled: stored.netbox_to_proxmox_enabled && phrase === enableWritesPhrase,
     endpoints,
     updated_at_ms: latest?.updated_at_ms ?? null,
     updated_by: latest?.updated_by ?? null,
@@ -107,7 +107,7 @@ async function write(
   const values: Partial<Stored> = { ...changes };
   // The phrase is stored and cleared with the flag, so that neither works alone.
   if (changes.netbox_to_proxmox_enabled !== undefined)
-    values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? writesPhrase : '';
+    values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? enableWritesPhrase : '';
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
     const change = { value_json: JSON.stringify(value), ...stamp };

@@ -1,10 +1,10 @@
 /** Converts an operating system user name to the closest valid actor name. */
 export function toActor(name: string): string {
-  const plain = name
+  const normalized = name
     .normalize('NFKD')
     .replace(/\p{M}/gu, '')
     .replace(/[^A-Za-z0-9 ._@+-]+/g, '-')
     .slice(0, 80)
     .replace(/^[^A-Za-z0-9]+|[^A-Za-z0-9]+$/g, '');
-  return plain === '' ? 'operator' : plain;
+  return normalized === '' ? 'operator' : normalized;
 }

@@ -4,7 +4,7 @@ import { plainLine } from '../plainLine.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
-import { clusterChoice, haConsequenceSchema } from './plan.ts';
+import { clusterSelector, haConsequenceSchema } from './plan.ts';
 
 /** Schemas of approval requests, which are deletions and rollbacks that need a second person. */
 
@@ -43,10 +43,10 @@ export const guestSnapshotSchema = z.object({
 export type GuestSnapshot = z.infer<typeof guestSnapshotSchema>;
 
 /** Whether the calling key may perform an action now. If not, `message` is shown beside the disabled button. */
-export const allowanceSchema = z
+export const actionPermissionSchema = z
   .object({ allowed: z.boolean().catch(false), code: lenientText, message: lenientText })
   .catch({ allowed: false, code: null, message: null });
-export type Allowance = z.infer<typeof allowanceSchema>;
+export type ActionPermission = z.infer<typeof actionPermissionSchema>;
 
 export const deletionHistorySchema = z.object({
   at: lenientNumber,
@@ -115,7 +115,7 @@ export const deletionRequestSchema = z.object({
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
   history: lenientRows(deletionHistorySchema),
   may: z
-    .object({ approve: allowanceSchema, reject: allowanceSchema, execute: allowanceSchema })
+    .object({ approve: actionPermissionSchema, reject: actionPermissionSchema, execute: actionPermissionSchema })
     .nullable()
     .catch(null)
     .default(null),
@@ -155,7 +155,7 @@ export const deletionCreateSchema = z
     action: z.enum(requestActions).optional(),
     /** Additive: the snapshot to restore; only for `rollback`. */
     snapshot: snapshotName.optional(),
-    ...clusterChoice,
+    ...clusterSelector,
     vmid: vmidSchema,
     node: z.string().min(1).max(63),
     kind: guestKindSchema,
@@ -184,21 +184,21 @@ export const deletionRejectSchema = z.strictObject({
 });
 
 /** A side effect: something that Proxmox removes or changes along with the guest. */
-export const takenAlongSchema = z.object({
+export const sideEffectSchema = z.object({
   subject: openEnum(['replication', 'backup_job', 'data', 'state', 'setting']),
   id: lenientText,
   message: z.string(),
 });
-export type TakenAlong = z.infer<typeof takenAlongSchema>;
+export type SideEffect = z.infer<typeof sideEffectSchema>;
 
 /** The latest backup of a guest. `none_visible`: all storages were read, and the aggregator's token sees no backup. */
-export const backupFindingSchema = z.object({
+export const latestBackupSchema = z.object({
   state: openEnum(['found', 'none_visible']),
   /** Time of the latest backup, in seconds since the epoch. */
   at: lenientNumber,
   storage: lenientText,
 });
-export type BackupFinding = z.infer<typeof backupFindingSchema>;
+export type LatestBackup = z.infer<typeof latestBackupSchema>;
 
 /** Compares the current state of a guest with its state at the time of the request. */
 export const deletionComparisonSchema = z.object({
@@ -215,9 +215,9 @@ export const deletionComparisonSchema = z.object({
   node: lenientText,
   ha: lenientRows(haConsequenceSchema),
   /** Additive: side effects other than those on HA; `null` when they could not be read. */
-  along: lenientRows(takenAlongSchema).nullable().catch(null).default(null),
+  along: lenientRows(sideEffectSchema).nullable().catch(null).default(null),
   /** Additive. */
-  last_backup: backupFindingSchema.nullable().catch(null).default(null),
+  last_backup: latestBackupSchema.nullable().catch(null).default(null),
 });
 export type DeletionComparison = z.infer<typeof deletionComparisonSchema>;
 

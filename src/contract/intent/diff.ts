@@ -40,7 +40,7 @@ export type IntentDiff = z.infer<typeof intentDiffSchema>;
 export const maxDiffs = 1_000;
 
 /** A valid change, with its guest kind and target resolved. */
-export interface ReadDiff {
+export interface ParsedDiff {
   readonly index: number;
   readonly op: IntentOp;
   readonly kind: GuestKind;
@@ -51,7 +51,7 @@ export interface ReadDiff {
 }
 
 /** An invalid change, with the problem and its location. */
-export interface UnreadableDiff {
+export interface InvalidDiff {
   readonly index: number;
   readonly op: IntentOp;
   readonly kind: GuestKind | null;
@@ -66,7 +66,7 @@ export interface UnreadableDiff {
 }
 
 /** Validates one diff from a request and resolves its guest kind, target and payload. */
-export function readDiff(diff: IntentDiff, index: number): ReadDiff | UnreadableDiff {
+export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | InvalidDiff {
   const head = { index, op: diff.op, netboxId: diff.netbox_id ?? null };
   const short = shortForm(diff);
   const merged = withoutNulls({ ...short, ...diff.payload });
@@ -85,11 +85,11 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
       },
     };
   const kind: GuestKind = diff.kind === 'lxc' ? 'lxc' : 'qemu';
-  const contradicted = Object.keys(short).find((key) => {
+  const conflictingKey = Object.keys(short).find((key) => {
     const given = diff.payload?.[key];
     return given !== undefined && given !== null && String(given) !== String(short[key]);
   });
-  if (contradicted !== undefined)
+  if (conflictingKey !== undefined)
     return {
       ...head,
       kind,
@@ -97,8 +97,8 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
       name,
       problem: {
         code: 'payload_invalid',
-        message: faultText(intentValidationMessages.conflictingField(), `payload.${contradicted}`),
-        path: `payload.${contradicted}`,
+        message: formatProblem(intentValidationMessages.conflictingField(), `payload.${conflictingKey}`),
+        path: `payload.${conflictingKey}`,
       },
     };
   const parsed = parseWithinLimits(guestPayloadSchema, merged);
@@ -112,13 +112,13 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
         name,
         problem: {
           code: 'payload_invalid',
-          message: faultText(intentValidationMessages.nodeRequired(), 'payload.node'),
+          message: formatProblem(intentValidationMessages.nodeRequired(), 'payload.node'),
           path: 'payload.node',
         },
       };
     return { ...head, kind, reason: diff.reason ?? null, payload: { ...parsed.data, node } };
   }
-  const issue = meantIssue(parsed.error.issues[0]);
+  const issue = mostSpecificIssue(parsed.error.issues[0]);
   const at = issue?.path.map(String) ?? [];
   const path = ['payload', ...at, ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : [])].join(
     '.',
@@ -130,7 +130,7 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
     name,
     problem: {
       code: 'payload_invalid',
-      message: faultText(
+      message: formatProblem(
         issue?.code === 'unrecognized_keys'
           ? intentValidationMessages.unknownField()
           : (issue?.message ?? intentValidationMessages.invalidValue()),
@@ -142,15 +142,15 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
 }
 
 /** For a union, returns the issue of the alternative whose type matches the input. */
-function meantIssue(issue: z.core.$ZodIssue | undefined): z.core.$ZodIssue | undefined {
+function mostSpecificIssue(issue: z.core.$ZodIssue | undefined): z.core.$ZodIssue | undefined {
   if (issue?.code !== 'invalid_union') return issue;
   const inner = issue.errors.flat().find(({ code }) => code !== 'invalid_type');
   return inner === undefined ? issue : { ...inner, path: [...issue.path, ...inner.path] };
 }
 
 /** The path comes last, because secret redaction would treat `cloud_init.password: …` as a password. */
-function faultText(fault: string, path: string): string {
-  return intentValidationMessages.problemAtPath({ problem: fault, path });
+function formatProblem(problemText: string, path: string): string {
+  return intentValidationMessages.problemAtPath({ problem: problemText, path });
 }
 
 /** Drops `null` values, which the NetBox plugin sends for every empty field. */

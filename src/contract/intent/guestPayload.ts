@@ -13,12 +13,12 @@ export type GuestKind = z.infer<typeof guestKindSchema>;
 export const vmidSchema = z.number().int().min(100).max(999_999_999);
 
 /** A valid node, storage or bridge name. */
-const nameText = z
+const resourceName = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, intentValidationMessages.invalidName());
 
 /** Node of a guest. */
-export const nodeSchema = nameText;
+export const nodeSchema = resourceName;
 
 /** Name of a guest: a DNS name. */
 export const guestNameSchema = z
@@ -156,7 +156,7 @@ export const guestPayloadSchema = z.strictObject({
     .max(64 * 1024 * 1024)
     .optional()
     .describe('Swap of a container, in MiB.'),
-  storage: nameText.optional().describe('Default storage for new disks.'),
+  storage: resourceName.optional().describe('Default storage for new disks.'),
   disk_gb: z
     .number()
     .int()

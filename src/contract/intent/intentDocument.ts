@@ -68,7 +68,7 @@ export const intentDocumentSchema = z.strictObject({
 export type IntentDocument = z.infer<typeof intentDocumentSchema>;
 
 /** Converts a document to diffs, one per guest and in the same order. */
-export function diffsOfDocument(document: IntentDocument): IntentDiff[] {
+export function documentToDiffs(document: IntentDocument): IntentDiff[] {
   return document.guests.map(({ op, kind, ...rest }): IntentDiff => {
     const { reason, ...payload } = { reason: undefined, ...rest };
     return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };

@@ -33,7 +33,7 @@ export const permissionSchema = z.enum(permissions);
 export type Permission = z.infer<typeof permissionSchema>;
 
 /** Returns a warning for a key with these permissions, or `null` when the key is usable. */
-export function noteOnPermissions(list: readonly Permission[]): string | null {
+export function permissionWarning(list: readonly Permission[]): string | null {
   return list.includes('view') ? null : intentValidationMessages.viewPermissionMissing();
 }
 

@@ -5,7 +5,7 @@ import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 /** Request and reply schemas of `POST /intent/plan`. */
 
 /** Fields that select a cluster, by endpoint ID (as in proxbox-api) or by key. */
-export const clusterChoice = {
+export const clusterSelector = {
   /** ID of any endpoint of the cluster. Endpoints are numbered in configuration order. */
   endpoint_id: z.number().int().min(1).optional(),
   /** Additive: key of the cluster. */
@@ -17,7 +17,7 @@ export const clusterChoice = {
  * the API key identifies the requester.
  */
 export const planRequestSchema = z.strictObject({
-  ...clusterChoice,
+  ...clusterSelector,
   branch_id: z.number().int().nullable().optional(),
   actor: z.string().max(255).nullable().optional(),
   diffs: z.array(intentDiffSchema).max(maxDiffs).default([]),

@@ -6,7 +6,7 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
 /** Schemas and routes of the settings that control write access and approvals. */
 
 /** The phrase that the user must type to enable write access. */
-export const writesPhrase = 'allow-edit-and-add-actions';
+export const enableWritesPhrase = 'allow-edit-and-add-actions';
 
 /** Days until an undecided approval request expires. */
 const ttlDays = z.number().int().min(1).max(365);
@@ -40,7 +40,7 @@ export type IntentSettings = z.infer<typeof intentSettingsSchema>;
 export const intentSettingsPatchSchema = z
   .strictObject({
     netbox_to_proxmox_enabled: z.boolean().optional(),
-    /** Required with `netbox_to_proxmox_enabled: true`, and must be {@link writesPhrase}. */
+    /** Required with `netbox_to_proxmox_enabled: true`, and must be {@link enableWritesPhrase}. */
     netbox_to_proxmox_typed_confirmation: z.string().max(255).optional(),
     intent_apply_authorization_self_approve_allowed: z.boolean().optional(),
     intent_warn_plaintext_password: z.boolean().optional(),

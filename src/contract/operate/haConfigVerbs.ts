@@ -20,11 +20,11 @@ const resources = z
   .refine((list) => new Set(list).size === list.length, optionValidationMessages.duplicateResource());
 
 /** Digest of the configuration that the user saw. The operation is rejected if the file has changed since. */
-const seen = { digest: z.string().max(64).nullable().optional() };
+const expectedDigest = { digest: z.string().max(64).nullable().optional() };
 
 /** A complete HA group (Proxmox VE 8). Omitted fields are disabled or empty. */
 const group = z.strictObject({
-  ...seen,
+  ...expectedDigest,
   /** A higher priority is preferred. */
   nodes,
   /** Whether no other node may be used. */
@@ -36,7 +36,7 @@ const group = z.strictObject({
 /** A complete HA rule (Proxmox VE 9). Omitted fields are disabled or empty. */
 const rule = z.discriminatedUnion('type', [
   z.strictObject({
-    ...seen,
+    ...expectedDigest,
     type: z.literal('node-affinity'),
     nodes,
     resources: resources.min(1),
@@ -46,7 +46,7 @@ const rule = z.discriminatedUnion('type', [
     comment: haComment.optional(),
   }),
   z.strictObject({
-    ...seen,
+    ...expectedDigest,
     type: z.literal('resource-affinity'),
     /** `positive` keeps the resources on one node; `negative` keeps them on separate nodes. */
     affinity: z.enum(['positive', 'negative']),
@@ -62,14 +62,14 @@ export type HaRuleOptions = z.output<typeof rule>;
 export const haGroupOperations = {
   create_ha_group: group,
   change_ha_group: group,
-  delete_ha_group: z.strictObject(seen),
+  delete_ha_group: z.strictObject(expectedDigest),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
 /** Operations on HA rules. The step's `name` identifies the rule. */
 export const haRuleOperations = {
   create_ha_rule: rule,
   change_ha_rule: rule,
-  delete_ha_rule: z.strictObject(seen),
+  delete_ha_rule: z.strictObject(expectedDigest),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
 export type HaGroupOperation = keyof typeof haGroupOperations;

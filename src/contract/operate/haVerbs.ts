@@ -7,7 +7,7 @@ import { optionValidationMessages } from './optionValidationMessages.ts';
 
 /** Option schemas of the operations on HA resources and on the HA stack. */
 
-const nothing = z.strictObject({});
+const noOptions = z.strictObject({});
 
 export const nodeName = textSchema(targetNode);
 
@@ -44,7 +44,7 @@ export const haResourceOperations = {
   /** Adds a guest to HA. Without `state`, the guest keeps its current power state. */
   add_to_ha: z.strictObject({ ...settings, state: z.enum(haRequestedStates).optional() }),
   /** Removes a guest from HA and from its rules. The guest keeps running. */
-  remove_from_ha: nothing,
+  remove_from_ha: noOptions,
   /** Sets the requested state. */
   set_ha_state: z.strictObject({ state: z.enum(haRequestedStates) }),
   change_ha_resource: z
@@ -58,7 +58,7 @@ export const haResourceOperations = {
 
 /** Operations on the HA stack as a whole. */
 export const haStackOperations = {
-  arm_ha: nothing,
+  arm_ha: noOptions,
   /**
    * Disables fencing and recovery. `freeze`: guests keep their state; `ignore`: guests can be started and stopped
    * without HA.

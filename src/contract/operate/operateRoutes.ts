@@ -14,11 +14,11 @@ import { operationNames } from './verbs.ts';
 export const maxSteps = 1_000;
 
 /** Describes the options of all guest operations for the OpenAPI document. */
-const taken = guestOperationNames
+const optionDocs = guestOperationNames
   .flatMap((verb) =>
-    Object.entries(declarationOf(verb).takes).map(
-      ([option, { means, isOptional }]) =>
-        `- \`${verb}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${means}`,
+    Object.entries(declarationOf(verb).options).map(
+      ([option, { description, isOptional }]) =>
+        `- \`${verb}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${description}`,
     ),
   )
   .join('\n');
@@ -33,7 +33,7 @@ export const operateStepSchema = z.strictObject({
   /** Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name. */
   name: z.string().max(255).nullable().optional(),
   /** Validated against the operation's option schema. */
-  options: z.record(z.string(), z.unknown()).optional().describe(taken),
+  options: z.record(z.string(), z.unknown()).optional().describe(optionDocs),
 });
 export type OperateStep = z.input<typeof operateStepSchema>;
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import {
   type TextOption,
-  type TextsOption,
-  textFault,
+  type TextListOption,
+  validateText,
   type OptionDeclaration,
   type OptionDeclarations,
 } from './verbOption.ts';
@@ -10,9 +10,9 @@ import {
 /** Builds zod schemas from the option declarations of an operation. */
 
 /** Returns the schema of a text option. It reports the same validation messages as the forms. */
-export function textSchema(option: Pick<TextOption | TextsOption, 'fault'>): z.ZodString {
+export function textSchema(option: Pick<TextOption | TextListOption, 'validate'>): z.ZodString {
   return z.string().superRefine((text, context) => {
-    const message = textFault(option, text);
+    const message = validateText(option, text);
     if (message !== null) context.addIssue({ code: 'custom', message });
   });
 }
@@ -24,17 +24,17 @@ function valueSchema(option: OptionDeclaration): z.ZodType {
     case 'texts':
       return z.array(textSchema(option)).min(1).max(100);
     case 'word':
-      return z.enum(option.of);
+      return z.enum(option.values);
     case 'flag':
       return z.boolean();
   }
 }
 
 /** Returns a strict schema for an operation's options. */
-export function optionsSchema(takes: OptionDeclarations): z.ZodObject {
+export function optionsSchema(options: OptionDeclarations): z.ZodObject {
   return z.strictObject(
     Object.fromEntries(
-      Object.entries(takes).map(([name, option]) => {
+      Object.entries(options).map(([name, option]) => {
         const value = valueSchema(option);
         return [name, option.isOptional === true ? value.optional() : value];
       }),

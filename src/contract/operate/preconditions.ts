@@ -41,18 +41,18 @@ interface Requirements {
   readonly needsHa?: 'always' | 'ifManaged';
   readonly isBlockedByHaError?: boolean;
   /** Guest locks that the operation ignores. */
-  readonly despiteLock: string | undefined;
+  readonly ignoredLocks: string | undefined;
 }
 
-const haConfiguration: Requirements = { quorum: 'always', despiteLock: 'any' };
+const haConfiguration: Requirements = { quorum: 'always', ignoredLocks: 'any' };
 const haMove: Requirements = {
   quorum: 'always',
   needsNode: true,
   needsHa: 'always',
   isBlockedByHaError: true,
-  despiteLock: undefined,
+  ignoredLocks: undefined,
 };
-const nodePower: Requirements = { quorum: 'never', despiteLock: 'any' };
+const nodePower: Requirements = { quorum: 'never', ignoredLocks: 'any' };
 
 const requirementsByOperation: Readonly<Partial<Record<OperationName, Requirements>>> = {
   add_to_ha: { ...haConfiguration, needsHa: 'always' },
@@ -68,10 +68,10 @@ const requirementsByOperation: Readonly<Partial<Record<OperationName, Requiremen
 
 function requirementsOf(operation: OperationName): Requirements {
   if (!isGuestOperation(operation)) return requirementsByOperation[operation] ?? haConfiguration;
-  const { needsQuorum = 'always', isHandedToHa, despiteLock } = declarationOf(operation);
+  const { needsQuorum = 'always', isForwardedToHa, ignoredLocks } = declarationOf(operation);
   const throughHa =
-    isHandedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
-  return { quorum: needsQuorum, needsNode: true, despiteLock, ...throughHa };
+    isForwardedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
+  return { quorum: needsQuorum, needsNode: true, ignoredLocks, ...throughHa };
 }
 
 /**
@@ -82,7 +82,7 @@ export function operationBlocker(
   operation: OperationName,
   { isQuorate, disarmed, guest }: OperationConditions,
 ): OperationBlocker | null {
-  const { quorum, needsNode, needsHa, isBlockedByHaError, despiteLock } = requirementsOf(operation);
+  const { quorum, needsNode, needsHa, isBlockedByHaError, ignoredLocks } = requirementsOf(operation);
   const isHaInControl = guest?.isHaManaged === true && disarmed?.mode !== 'ignore';
   if (needsNode === true && guest?.offlineNode != null)
     return { code: 'node_offline', node: guest.offlineNode };
@@ -93,7 +93,7 @@ export function operationBlocker(
   if (disarmed != null && (needsHa === 'always' || (needsHa === 'ifManaged' && isHaInControl)))
     return { code: 'ha_disarmed', ...disarmed };
   const lock = guest?.lock ?? null;
-  return lock === null || despiteLock === 'any' || despiteLock === lock
+  return lock === null || ignoredLocks === 'any' || ignoredLocks === lock
     ? null
     : { code: 'guest_locked', lock };
 }

@@ -26,7 +26,7 @@ export const dispatchedOperationSchema = z.object({
 });
 export type DispatchedOperation = z.infer<typeof dispatchedOperationSchema>;
 
-const routesOf = (kind: 'qemu' | 'lxc') => ({
+const routesFor = (kind: 'qemu' | 'lxc') => ({
   verb: route({
     method: 'POST',
     path: `/proxmox/${kind}/{vmid}/{verb}`,
@@ -69,4 +69,4 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
 });
 
 /** proxbox-api's operation routes, for one guest at a time. The extension uses `POST /operate` instead. */
-export const compatOperationRoutes = { qemu: routesOf('qemu'), lxc: routesOf('lxc') } as const;
+export const compatOperationRoutes = { qemu: routesFor('qemu'), lxc: routesFor('lxc') } as const;

@@ -18,7 +18,7 @@ const nodeAndHaOperations = {
 
 /** Built once, because a run can have a thousand steps. */
 const guestOptions: ReadonlyMap<string, z.ZodType> = new Map(
-  guestOperationNames.map((operation) => [operation, optionsSchema(guestOperations[operation].takes)]),
+  guestOperationNames.map((operation) => [operation, optionsSchema(guestOperations[operation].options)]),
 );
 
 /** The name of any operation that a step can perform. */
@@ -29,11 +29,11 @@ export const operationNames: readonly OperationName[] = [
   ...(Object.keys(nodeAndHaOperations) as (keyof typeof nodeAndHaOperations)[]),
 ];
 
-const known: ReadonlySet<string> = new Set(operationNames);
+const knownNames: ReadonlySet<string> = new Set(operationNames);
 
 /** Returns whether a run item is an operation rather than a change from an intent document. */
 export function isOperationName(op: string): op is OperationName {
-  return known.has(op);
+  return knownNames.has(op);
 }
 
 /** Returns the schema of an operation's options. */

@@ -242,7 +242,7 @@ const textByCode: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     next: messages.lockedOutNextStep(),
     actions: [updateKeyAction],
   }),
-  notOffered: (_error, context) => ({
+  unsupported: (_error, context) => ({
     what: describeMissingRoute(context),
     why: messages.haRequiresVersion({ version: haRoutesFloor }),
     next: messages.updateServer({ version: haRoutesFloor }),

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
-import type { Allowance, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -294,7 +294,7 @@ function shutDownButton({ request, runningGuest }: DeletionFacts): ActionButton 
     : null;
 }
 
-function whyOff(allowance: Allowance | undefined): string | null {
+function whyOff(allowance: ActionPermission | undefined): string | null {
   if (allowance === undefined) return requestPageMessages.permissionNotReported();
   return allowance.allowed ? null : plainText(allowance.message ?? requestPageMessages.notAllowed(), 200);
 }

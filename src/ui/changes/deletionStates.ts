@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { Allowance, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
@@ -122,7 +122,7 @@ export function needsMyDecision(request: DeletionRequest): boolean {
 export function allowanceOf(
   request: DeletionRequest,
   action: 'approve' | 'reject' | 'execute',
-): Allowance | undefined {
+): ActionPermission | undefined {
   const isRepeated =
     (action === 'approve' && request.state === 'approved') ||
     (action === 'reject' && request.state === 'rejected');

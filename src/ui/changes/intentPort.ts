@@ -34,7 +34,7 @@ export interface OperateRequest {
   readonly runUuid: string;
   readonly steps: readonly OperateStep[];
   /** Number of steps that run concurrently. Defaults to 1. */
-  readonly atOnce?: number;
+  readonly concurrency?: number;
   /** The `node` of the drain plan that the steps come from. */
   readonly drainNode?: string;
 }

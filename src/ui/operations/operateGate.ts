@@ -101,13 +101,13 @@ export function checkHaAvailable(
 export function inapplicableReason(operation: GuestRowOperation, guest: Guest): string | null {
   const { template, status, kind, haManaged } = guest;
   const declared = isHaOperation(operation) ? null : declarationOf(operation);
-  if (template && declared?.isForTemplates !== true) return availabilityMessages.isTemplate();
+  if (template && declared?.supportsTemplates !== true) return availabilityMessages.isTemplate();
   if (operation === 'add_to_ha') return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
   if (declared === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
-  if (kind === 'lxc' && declared.notForContainers !== undefined) return availabilityMessages.isContainer();
+  if (kind === 'lxc' && declared.containerRejection !== undefined) return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
   // The state may be a few seconds old and the server checks again, so reject only clear mismatches.
-  const { from, notFrom } = declared;
+  const { allowedStates: from, excludedStates: notFrom } = declared;
   return from?.includes(status) !== false && notFrom?.includes(status) !== true
     ? null
     : availabilityMessages.guestStatus({ status });

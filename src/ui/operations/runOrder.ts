@@ -9,6 +9,6 @@ export function inRunOrder<T extends { readonly vmid: number }>(
   operation: GuestRowOperation,
   guests: readonly T[],
 ): T[] {
-  const sign = !isHaOperation(operation) && declarationOf(operation).isLastFirst === true ? -1 : 1;
+  const sign = !isHaOperation(operation) && declarationOf(operation).runsInReverseOrder === true ? -1 : 1;
   return [...guests].sort((a, b) => sign * (a.vmid - b.vmid));
 }

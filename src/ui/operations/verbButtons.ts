@@ -30,7 +30,7 @@ export function guestButtons(
   const isHeld = inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const absent = isHeld ? 'start' : 'resume';
   const operations = guestOperationNames.filter((operation) => {
-    const { hasButton, notForContainers } = declarationOf(operation);
+    const { hasButton, containerRejection: notForContainers } = declarationOf(operation);
     const isKnown = guest.kind !== 'lxc' || notForContainers === undefined;
     return hasButton === true && isKnown && operation !== absent;
   });

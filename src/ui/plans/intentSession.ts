@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { diffsOfDocument, type IntentDocument } from '../../contract/intent/intentDocument.ts';
+import { documentToDiffs, type IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
@@ -165,7 +165,7 @@ export class IntentSession implements Disposable {
       const { entry, port } = this.#target.server(this.#read);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
-      const plan = await port.plan(document.cluster, diffsOfDocument(document));
+      const plan = await port.plan(document.cluster, documentToDiffs(document));
       if (turn !== this.#turn) return;
       this.#takePlan(plan, document, entry);
     } catch (error) {
@@ -232,7 +232,7 @@ export class IntentSession implements Disposable {
     const { runUuid } = place;
     const request = {
       runUuid,
-      diffs: diffsOfDocument(planned.document),
+      diffs: documentToDiffs(planned.document),
       planHash: planned.plan.plan_hash,
     };
     this.#planned = { ...planned, use: 'sending' };

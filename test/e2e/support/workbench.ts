@@ -16,7 +16,7 @@ import {
 } from '../../../scripts/lib/editorServer.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { ensureVsix } from '../../../scripts/lib/vsix.ts';
-import { writesPhrase } from '../../../src/contract/intent/settings.ts';
+import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -422,7 +422,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         // There is no cluster prompt if there is only one cluster.
         await question.or(row).first().waitFor({ timeout: waitMs });
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
-        await workbench.answerBox(title, writesPhrase);
+        await workbench.answerBox(title, enableWritesPhrase);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async waitForNotification(expected, withinMs = waitMs) {

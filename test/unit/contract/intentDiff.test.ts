@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { redactText } from '../../../src/base/redact.ts';
-import { type IntentDiff, readDiff } from '../../../src/contract/intent/diff.ts';
+import { type IntentDiff, parseDiff } from '../../../src/contract/intent/diff.ts';
 import { intentValidationMessages } from '../../../src/contract/intent/intentValidationMessages.ts';
 
 describe('a change that names its target twice', () => {
   const read = (fields: Partial<IntentDiff>) =>
-    readDiff({ op: 'update', kind: 'qemu', payload: { vmid: 105, node: 'pve1' }, ...fields }, 0);
+    parseDiff({ op: 'update', kind: 'qemu', payload: { vmid: 105, node: 'pve1' }, ...fields }, 0);
 
   it('is accepted if both match', () => {
     const diff = read({ desired_vmid: 105, proxmox_node: 'pve1' });
@@ -28,7 +28,7 @@ describe('a change that names its target twice', () => {
 describe('a change with an unknown field', () => {
   it('names the field in a message that survives redaction', () => {
     const payload = { vmid: 140, node: 'pve1', cloud_init: { password: 'hunter2' } };
-    const diff = readDiff({ op: 'create', kind: 'qemu', payload }, 0);
+    const diff = parseDiff({ op: 'create', kind: 'qemu', payload }, 0);
     assert.ok('problem' in diff);
     assert.equal(
       redactText(diff.problem.message),

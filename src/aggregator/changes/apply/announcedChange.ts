@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
 import { scrub } from '../../audit/scrub.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
@@ -17,8 +17,8 @@ const schema = z.object({
 });
 
 /** A change as it was recorded before it was sent to Proxmox. */
-export interface AnnouncedChange {
-  readonly diff: ReadDiff;
+export interface RecordedChange {
+  readonly diff: ParsedDiff;
   /** Path of the call that creates the guest; `null` for an update. */
   readonly path: string | null;
   /** Settings that the change sends. For a new guest, they are sent after its creation. */
@@ -28,7 +28,7 @@ export interface AnnouncedChange {
 }
 
 /** Serializes the planned calls without secrets. */
-export function toAnnouncedText(diff: ReadDiff, calls: readonly PreparedCall[]): string {
+export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]): string {
   const fields = Object.entries(diff.payload).filter(([key, value]) => {
     const field = { [key]: value };
     return isDeepStrictEqual(scrub(field), field);
@@ -51,8 +51,8 @@ export function toAnnouncedText(diff: ReadDiff, calls: readonly PreparedCall[]):
   });
 }
 
-/** Parses the output of {@link toAnnouncedText}; `null` for an item of an earlier release, which stored none. */
-export function readAnnounced(item: RunItemRecord): AnnouncedChange | null {
+/** Parses the output of {@link serializeChange}; `null` for an item of an earlier release, which stored none. */
+export function parseRecordedChange(item: RunItemRecord): RecordedChange | null {
   const { op, kind, options_json: text } = item;
   if (text === null || kind === null || (op !== 'create' && op !== 'update')) return null;
   const parsed = schema.safeParse(JSON.parse(text));

@@ -1,62 +1,62 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
-import { ForbiddenChange, sendChange } from '../guest/sendChange.ts';
-import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
+import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
+import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 import { creationJob, resizeJob, settingsJob } from './changeJobs.ts';
 
 /** Sends the calls of one change in order, and stops at the first that does not succeed. */
-export async function makeCalls(
-  diff: ReadDiff,
+export async function sendCalls(
+  diff: ParsedDiff,
   calls: readonly PreparedCall[],
   taskRunner: TaskRunner,
   context: TaskContext,
-): Promise<ChangeEnd> {
+): Promise<ChangeResult> {
   const { api } = context.cluster;
-  const run = async (job: TaskJob<ChangeEnd>, call: PreparedCall): Promise<ChangeEnd> => {
+  const run = async (job: TaskJob<ChangeResult>, call: PreparedCall): Promise<ChangeResult> => {
     try {
       return await taskRunner.run(job, () => sendChange(api, call), context);
     } catch (error) {
-      if (!(error instanceof ForbiddenChange)) throw error;
-      return endWith('none', 'error', `${error.message}.`, 'change_forbidden');
+      if (!(error instanceof ForbiddenChangeError)) throw error;
+      return changeResult('none', 'error', `${error.message}.`, 'change_forbidden');
     }
   };
-  let made: ChangeEnd | null = null;
-  let changed: ChangeEnd | null = null;
+  let created: ChangeResult | null = null;
+  let changed: ChangeResult | null = null;
   for (const call of calls) {
     if (call.method === 'POST') {
-      made = await run(creationJob(api, diff, call.path), call);
-      if (made.status !== 'succeeded') return made;
+      created = await run(creationJob(api, diff, call.path), call);
+      if (created.status !== 'succeeded') return created;
     } else {
       const job = call.path.endsWith('/resize')
         ? resizeJob(api, diff, call)
         : settingsJob(api, diff, settingsOf(call));
-      const end = await run(job, call);
-      changed = changed === null ? end : afterChange(changed, end);
-      if (end.status !== 'succeeded') break;
+      const result = await run(job, call);
+      changed = changed === null ? result : mergeResults(changed, result);
+      if (result.status !== 'succeeded') break;
     }
   }
-  if (made !== null) return changed === null ? made : afterCreation(made, changed);
+  if (created !== null) return changed === null ? created : mergeCreationResult(created, changed);
   if (changed === null) throw new Error('A change must have at least one call');
   return changed;
 }
 
 /** Combines the results of a settings change and a subsequent disk resize. */
-function afterChange(changed: ChangeEnd, next: ChangeEnd): ChangeEnd {
+function mergeResults(changed: ChangeResult, next: ChangeResult): ChangeResult {
   const message = `${changed.message} ${next.message}`;
-  if (next.outcome === 'refused') return endWith('part', 'error', message, next.reason);
+  if (next.outcome === 'refused') return changeResult('part', 'error', message, next.reason);
   return next.outcome === 'done' ? { ...changed, message } : { ...next, message };
 }
 
 /** Combines the results of creating a guest and applying its settings. */
-export function afterCreation(made: ChangeEnd, settings: ChangeEnd): ChangeEnd {
-  if (settings.outcome === 'done') return made;
+export function mergeCreationResult(created: ChangeResult, settings: ChangeResult): ChangeResult {
+  if (settings.outcome === 'done') return created;
   if (settings.outcome === 'waits_for_restart' || settings.outcome === 'done_with_warnings')
-    return { ...settings, message: `${made.message} ${settings.message}` };
+    return { ...settings, message: `${created.message} ${settings.message}` };
   return settings.outcome === 'refused'
-    ? endWith(
+    ? changeResult(
         'part',
         'error',
         `${settings.message} ${applyResultMessages.createdWithoutSettings()}`,

@@ -8,13 +8,13 @@ import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
-import { makePlan, type PlannedChange, seenOf } from '../plan/makePlan.ts';
-import { doJournaled, endItem } from '../runs/journaledItem.ts';
+import { makePlan, type PlannedChange, fingerprintOf } from '../plan/makePlan.ts';
+import { runAudited, finishItem } from '../runs/journaledItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
-import { filedText } from '../runs/runView.ts';
+import { deletionRequestedText } from '../runs/runView.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { toAnnouncedText } from './announcedChange.ts';
-import { makeCalls } from './applyCalls.ts';
+import { serializeChange } from './announcedChange.ts';
+import { sendCalls } from './applyCalls.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 
 /** Executes one change of an apply run. */
@@ -30,7 +30,7 @@ export interface ApplyItemOptions extends RunControl {
   readonly clock: Clock;
   readonly taskRunner: TaskRunner;
   /** Fingerprint of the live state at planning time; `null` for a run that is not bound to a plan. */
-  readonly seen: string | null;
+  readonly fingerprint: string | null;
 }
 
 /**
@@ -44,32 +44,32 @@ export async function applyItem(
 ): Promise<RunItemRecord> {
   const { clock } = options;
   let item: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
-  const end = (status: RunItemRecord['status'], reason: string | null, message: string): RunItemRecord =>
-    endItem(item, clock, status, reason, message);
+  const finish = (status: RunItemRecord['status'], reason: string | null, message: string): RunItemRecord =>
+    finishItem(item, clock, status, reason, message);
   const { diff } = planned;
   if ('problem' in diff)
     return diff.problem.code === 'firewall_not_offered'
-      ? end('not_implemented', diff.problem.code, diff.problem.message)
-      : end('failed', diff.problem.code, diff.problem.message);
+      ? finish('not_implemented', diff.problem.code, diff.problem.message)
+      : finish('failed', diff.problem.code, diff.problem.message);
   if (planned.verdict.verdict === 'blocked')
-    return end('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
+    return finish('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
   await options.save(item);
-  const now = await options.patiently(() => replan(planned, options));
-  if (now instanceof ChangeRejectedError) return end('failed', now.reason, now.detail);
-  if (now.verdict.verdict === 'blocked')
-    return end('failed', now.verdict.reason, now.verdict.message ?? applyResultMessages.blocked());
-  if (options.seen !== null && seenOf(now) !== options.seen)
-    return end('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
-  if (now.prepared.isNoChange && diff.op === 'delete') {
+  const current = await options.withStoreRetry(() => replan(planned, options));
+  if (current instanceof ChangeRejectedError) return finish('failed', current.reason, current.detail);
+  if (current.verdict.verdict === 'blocked')
+    return finish('failed', current.verdict.reason, current.verdict.message ?? applyResultMessages.blocked());
+  if (options.fingerprint !== null && fingerprintOf(current) !== options.fingerprint)
+    return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
+  if (current.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
-    const open = await options.patiently(() => options.store.deletions.findOpen(options.cluster.key, vmid));
+    const open = await options.withStoreRetry(() => options.store.deletions.findOpen(options.cluster.key, vmid));
     item = { ...item, deletion_request_id: open?.id ?? null };
   }
-  if (now.prepared.isNoChange)
-    return end('skipped', now.verdict.reason, now.verdict.message ?? changeServiceMessages.nothingToDo());
+  if (current.prepared.isNoChange)
+    return finish('skipped', current.verdict.reason, current.verdict.message ?? changeServiceMessages.nothingToDo());
 
   // Planning may have taken longer than the lease.
-  await options.stillOwn();
+  await options.assertOwnership();
   if (diff.op === 'delete') {
     try {
       const deletion = {
@@ -79,31 +79,31 @@ export async function applyItem(
         reason: diff.reason,
         runUuid: options.runUuid,
       };
-      const request = await options.patiently(() =>
+      const request = await options.withStoreRetry(() =>
         options.deletions.request(options.cluster, options.actor, deletion),
       );
       item = { ...item, deletion_request_id: request.id };
-      return end('delete-pending-approval', 'delete_routed_to_deletion_request', filedText(request.id));
+      return finish('delete-pending-approval', 'delete_routed_to_deletion_request', deletionRequestedText(request.id));
     } catch (error) {
-      if (error instanceof ChangeRejectedError) return end('failed', error.reason, error.detail);
+      if (error instanceof ChangeRejectedError) return finish('failed', error.reason, error.detail);
       throw error;
     }
   }
 
-  const deed = {
+  const auditFields = {
     action: `intent_${diff.op}_${diff.kind}`,
     target: `${diff.kind}/${diff.payload.vmid}`,
     details: {
       node: diff.payload.node,
-      changes: now.prepared.changes.map(({ key }) => key),
+      changes: current.prepared.changes.map(({ key }) => key),
       payload: diff.payload,
     },
   };
-  const settled = now.prepared.settled ?? diff;
-  item = { ...item, options_json: toAnnouncedText(settled, now.prepared.calls) };
+  const resolved = current.prepared.resolved ?? diff;
+  item = { ...item, options_json: serializeChange(resolved, current.prepared.calls) };
   const { cluster, isStopped, taskRunner } = options;
-  return doJournaled(item, deed, options, (onTask) =>
-    makeCalls(settled, now.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
+  return runAudited(item, auditFields, options, (onTask) =>
+    sendCalls(resolved, current.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
   );
 }
 
@@ -113,7 +113,7 @@ async function replan(
   options: ApplyItemOptions,
 ): Promise<PlannedChange | ChangeRejectedError> {
   const { cluster } = options;
-  const actor = await options.actor.renewed();
+  const actor = await options.actor.refresh();
   if (actor === null)
     return new ChangeRejectedError(
       403,

@@ -9,12 +9,12 @@ import type { RunWithItems } from '../../store/runRepository.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { timeOfCluster } from '../clusterTime.ts';
+import { readClusterTime } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import { makePlan, type Plan, seenOf } from '../plan/makePlan.ts';
+import { makePlan, type Plan, fingerprintOf } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -56,8 +56,8 @@ export class ApplyService {
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): Promise<RunWithItems> {
     const { store, runs } = this.#options;
-    const requestHash = hashOf(cluster, actor, command);
-    const before = await runs.begunBefore(command.runUuid, requestHash);
+    const requestHash = requestHashOf(cluster, actor, command);
+    const before = await runs.findExisting(command.runUuid, requestHash);
     if (before !== null) return before;
     const settings = await this.#options.settings();
     requireWrites(settings, cluster);
@@ -96,10 +96,10 @@ export class ApplyService {
           }),
         ),
         action: 'intent_apply',
-        atOnce: 1,
+        concurrency: 1,
       },
       {
-        doItem: async (item, control) => {
+        executeItem: async (item, control) => {
           const planned = plan.changes[item.item_index];
           if (planned === undefined) throw new Error('A run item must have a planned change');
           return applyItem(item, planned, {
@@ -108,7 +108,7 @@ export class ApplyService {
             cluster,
             actor,
             runUuid: command.runUuid,
-            seen: command.planHash === null ? null : seenOf(planned),
+            fingerprint: command.planHash === null ? null : fingerprintOf(planned),
           });
         },
       },
@@ -122,44 +122,44 @@ export class ApplyService {
     hash: string,
   ): Promise<IntentPlanRow> {
     const plan = await this.#options.store.plans.find(hash);
-    const short = hash.slice(0, 6);
+    const shortHash = hash.slice(0, 6);
     if (plan === undefined)
       throw new ChangeRejectedError(
         409,
         'plan_unknown',
-        applyResultMessages.planUnknown({ plan: short, cluster: cluster.key }),
+        applyResultMessages.planUnknown({ plan: shortHash, cluster: cluster.key }),
       );
     if (!isSameActor(plan.actor, actor.actor))
       throw new ChangeRejectedError(
         409,
         'plan_mismatch',
-        applyResultMessages.planOfOtherActor({ plan: short, cluster: cluster.key, actor: plan.actor }),
+        applyResultMessages.planOfOtherActor({ plan: shortHash, cluster: cluster.key, actor: plan.actor }),
       );
-    const late = this.#options.clock.now() - plan.expires_at_ms;
-    if (late >= 0 && !(await isInTimeFor(cluster, plan)))
+    const overdueMs = this.#options.clock.now() - plan.expires_at_ms;
+    if (overdueMs >= 0 && !(await isValidByClusterClock(cluster, plan)))
       throw new ChangeRejectedError(
         409,
         'plan_expired',
         applyResultMessages.planExpired({
-          plan: short,
+          plan: shortHash,
           cluster: cluster.key,
-          seconds: Math.ceil(late / 1000),
+          seconds: Math.ceil(overdueMs / 1000),
         }),
       );
     if (plan.cluster !== cluster.key || plan.diffs_hash !== diffsHash(cluster.key, command.diffs))
-      throw new ChangeRejectedError(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: short }));
+      throw new ChangeRejectedError(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: shortHash }));
     return plan;
   }
 }
 
 /** Returns whether a plan is still valid by the cluster's clock. The aggregator's own clock may be ahead. */
-async function isInTimeFor(cluster: IntentCluster, plan: IntentPlanRow): Promise<boolean> {
-  const timeMs = await timeOfCluster(cluster.api);
+async function isValidByClusterClock(cluster: IntentCluster, plan: IntentPlanRow): Promise<boolean> {
+  const timeMs = await readClusterTime(cluster.api);
   // Nodes report whole seconds.
   return timeMs !== null && timeMs > plan.created_at_ms - 1_000 && timeMs < plan.expires_at_ms;
 }
 
-function hashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): string {
+function requestHashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): string {
   return createHash('sha256')
     .update(JSON.stringify([diffsHash(cluster.key, command.diffs), command.planHash, actor.actor]))
     .digest('hex');
@@ -168,8 +168,8 @@ function hashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyComman
 /** Throws a 409 that lists the changes whose live state differs from the plan. */
 function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Plan): void {
   if (plan.hash === bound.plan_hash) return;
-  const seen = JSON.parse(bound.seen_json) as readonly string[];
-  const moved = plan.changes.filter((change, index) => seenOf(change) !== seen[index]);
+  const fingerprints = JSON.parse(bound.seen_json) as readonly string[];
+  const moved = plan.changes.filter((change, index) => fingerprintOf(change) !== fingerprints[index]);
   throw new ChangeRejectedError(
     409,
     'plan_state_moved',

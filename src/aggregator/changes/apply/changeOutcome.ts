@@ -1,17 +1,17 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
-import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
+import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 
 /** Derives the result of a settings change from the guest's configuration. */
 
 /** The settings of a change, grouped by whether they were applied. */
-export interface SettingsEnd {
-  readonly inForce: readonly string[];
+export interface SettingsState {
+  readonly applied: readonly string[];
   /** Saved, and effective after the next start. */
-  readonly waiting: readonly string[];
+  readonly pending: readonly string[];
   readonly missing: readonly string[];
 }
 
@@ -23,23 +23,23 @@ export type ChangedPart = 'settings' | 'sizes';
  *
  * @param part the part to compare; `null` for everything
  */
-export function settingsEnd(
-  diff: ReadDiff,
+export function classifySettings(
+  diff: ParsedDiff,
   keys: readonly string[],
   state: GuestState,
   part: ChangedPart | null,
-): SettingsEnd {
+): SettingsState {
   const differing = (values: GuestState['live']): ReadonlySet<string> =>
     keysOf(guestChanges(diff, values), part);
   const [notLive, notNext] = [differing(state.live), differing(state.next)];
   return {
-    inForce: keys.filter((key) => !notLive.has(key)),
-    waiting: keys.filter((key) => notLive.has(key) && !notNext.has(key)),
+    applied: keys.filter((key) => !notLive.has(key)),
+    pending: keys.filter((key) => notLive.has(key) && !notNext.has(key)),
     missing: keys.filter((key) => notLive.has(key) && notNext.has(key)),
   };
 }
 
-function keysOf({ params, cleared, grown }: GuestChanges, part: ChangedPart | null): ReadonlySet<string> {
+function keysOf({ params, cleared, resized: grown }: GuestChanges, part: ChangedPart | null): ReadonlySet<string> {
   return new Set([
     ...(part === 'sizes' ? [] : [...Object.keys(params), ...cleared]),
     ...(part === 'settings' ? [] : grown.keys()),
@@ -51,19 +51,19 @@ function keysOf({ params, cleared, grown }: GuestChanges, part: ChangedPart | nu
  *
  * @param refusal Proxmox's error; `null` when it accepted the change
  */
-export function changeEnd({ inForce, waiting, missing }: SettingsEnd, rejection: string | null): ChangeEnd {
+export function settingsResult({ applied, pending, missing }: SettingsState, rejection: string | null): ChangeResult {
   const error = rejection === null ? '' : ` ${changeServiceMessages.proxmoxError({ error: rejection })}`;
   const parts = [
-    inForce.length === 0 ? '' : applyResultMessages.changed({ keys: inForce.join(', ') }),
-    waiting.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: waiting.join(', ') }),
+    applied.length === 0 ? '' : applyResultMessages.changed({ keys: applied.join(', ') }),
+    pending.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: pending.join(', ') }),
   ];
   const reported = rejection === null ? 'well' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
-    return waiting.length === 0 ? endWith('all', reported, message, null) : endWith('waiting', reported, message);
+    return pending.length === 0 ? changeResult('all', reported, message, null) : changeResult('waiting', reported, message);
   }
-  if (inForce.length + waiting.length === 0)
-    return endWith(
+  if (applied.length + pending.length === 0)
+    return changeResult(
       'none',
       reported,
       rejection === null
@@ -73,5 +73,5 @@ export function changeEnd({ inForce, waiting, missing }: SettingsEnd, rejection:
   const message = [...parts, applyResultMessages.notChanged({ keys: missing.join(', ') })]
     .filter((part) => part !== '')
     .join(' ');
-  return endWith('part', reported, message + error);
+  return changeResult('part', reported, message + error);
 }

@@ -1,51 +1,51 @@
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
+import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
-import type { AnnouncedChange } from './announcedChange.ts';
-import { afterCreation } from './applyCalls.ts';
+import type { RecordedChange } from './announcedChange.ts';
+import { mergeCreationResult } from './applyCalls.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 import { creationJob, readSettings } from './changeJobs.ts';
-import { changeEnd } from './changeOutcome.ts';
+import { settingsResult } from './changeOutcome.ts';
 
 /**
  * Determines the result of a change whose process died after recording it, from its task and the guest's current
  * state. It sends nothing, so a new guest does not get settings that were still to be sent.
  */
-export async function endOfInterrupted(
-  announced: AnnouncedChange,
+export async function interruptedChangeResult(
+  recorded: RecordedChange,
   { upid, started_at_ms: startedMs }: Pick<RunItemRecord, 'upid' | 'started_at_ms'>,
   taskRunner: TaskRunner,
   context: TaskContext,
-): Promise<ChangeEnd> {
-  const { diff, path, keys, hidden } = announced;
+): Promise<ChangeResult> {
+  const { diff, path, keys, hidden } = recorded;
   const { api } = context.cluster;
   const interrupted = {
     state: 'interrupted',
     reason: taskRunnerMessages.aggregatorStopped(),
     sent: { sentMs: startedMs ?? 0, earlierTasks: null },
   } as const;
-  const settings = async (mayBeSent: boolean): Promise<ChangeEnd> => {
+  const settings = async (mayBeSent: boolean): Promise<ChangeResult> => {
     if (keys.length === 0)
-      return interruptedUnknown(applyResultMessages.secretNotComparable({ keys: hidden.join(', ') }));
-    const job: TaskJob<ChangeEnd> = {
+      return interruptedUnknownResult(applyResultMessages.secretNotComparable({ keys: hidden.join(', ') }));
+    const job: TaskJob<ChangeResult> = {
       task: null,
       searchMs: mayBeSent ? undefined : 0,
       // The search has already waited for the guest.
       timeoutMs: mayBeSent ? 0 : undefined,
       isEffectVisible: async () => (await readSettings(api, diff, keys, null)).missing.length === 0,
       async verify() {
-        const end = await readSettings(api, diff, keys, null);
-        return end.missing.length === keys.length
-          ? notDone(
+        const result = await readSettings(api, diff, keys, null);
+        return result.missing.length === keys.length
+          ? notAppliedResult(
               applyResultMessages.interruptedNotApplied({ vmid: diff.payload.vmid, keys: keys.join(', ') }),
             )
-          : changeEnd(end, null);
+          : settingsResult(result, null);
       },
-      unverified: () => interruptedUnknown(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
+      unverified: () => interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
     };
     // The settings may have been sent long after the step began, so the search starts now.
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
@@ -57,17 +57,17 @@ export async function endOfInterrupted(
   const creation = creationJob(api, diff, path);
   let hasTask = upid !== null;
   let wasRunning = false;
-  const made = await taskRunner.finish<ChangeEnd>(
+  const created = await taskRunner.finish<ChangeResult>(
     {
       ...creation,
       async verify(call, waiting) {
         if (hasTask) return creation.verify(call, waiting);
-        return (await isNumberFree(api, vmid))
-          ? notDone(applyResultMessages.interruptedNotCreated({ vmid }))
-          : interruptedUnknown(applyResultMessages.creatorUnknown({ vmid }));
+        return (await isVmidFree(api, vmid))
+          ? notAppliedResult(applyResultMessages.interruptedNotCreated({ vmid }))
+          : interruptedUnknownResult(applyResultMessages.creatorUnknown({ vmid }));
       },
       unverified: (_call, reason) =>
-        interruptedUnknown(applyResultMessages.existenceUnreadable({ vmid, error: reason })),
+        interruptedUnknownResult(applyResultMessages.existenceUnreadable({ vmid, error: reason })),
     },
     upid === null ? interrupted : { state: 'accepted', upid, isAdopted: false },
     {
@@ -79,17 +79,17 @@ export async function endOfInterrupted(
       },
     },
   );
-  if (made.status !== 'succeeded' || keys.length + hidden.length === 0) return made;
+  if (created.status !== 'succeeded' || keys.length + hidden.length === 0) return created;
   // The settings are sent after the task, so a server that died during the task did not send them.
-  return afterCreation(made, await settings(!wasRunning));
+  return mergeCreationResult(created, await settings(!wasRunning));
 }
 
-function notDone(detail: string): ChangeEnd {
-  return endWith('none', 'nothing', `${applyResultMessages.interrupted()} ${detail}`, 'interrupted');
+function notAppliedResult(detail: string): ChangeResult {
+  return changeResult('none', 'nothing', `${applyResultMessages.interrupted()} ${detail}`, 'interrupted');
 }
 
 /** Returns the result of an interrupted change whose effect cannot be determined. `detail` is a whole sentence. */
-export function interruptedUnknown(detail: string): ChangeEnd {
+export function interruptedUnknownResult(detail: string): ChangeResult {
   const message = [applyResultMessages.interrupted(), detail, changeServiceMessages.checkGuest()].join(' ');
-  return endWith('unclear', 'nothing', message, 'interrupted');
+  return changeResult('unclear', 'nothing', message, 'interrupted');
 }

@@ -1,11 +1,11 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
+import { type ChangeResult, changeResult } from '../judgeOutcome.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
 import { identifyCloneTask } from '../tasks/cloneTask.ts';
 import type { TaskQuery } from '../tasks/listTasks.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
@@ -17,7 +17,7 @@ import { applyResultMessages } from './applyResultMessages.ts';
  */
 
 /** Returns the task that a creation call starts. The task of a clone carries the VMID of the template. */
-export function creationTask(diff: ReadDiff, path: string): TaskQuery {
+export function creationTask(diff: ParsedDiff, path: string): TaskQuery {
   const template = templateOf(path);
   return {
     node: decodeURIComponent(path.split('/')[2] ?? ''),
@@ -34,7 +34,7 @@ function templateOf(path: string): number | null {
 /** Picks the task of a creation among the candidates; `null` if none can be identified. Rejects with `HttpFailure`. */
 export async function identifyCreationTask(
   api: ClusterApi,
-  diff: ReadDiff,
+  diff: ParsedDiff,
   path: string,
   upids: readonly string[],
 ): Promise<string | null> {
@@ -43,15 +43,15 @@ export async function identifyCreationTask(
 }
 
 /** Returns a sentence that explains why the new guest may not be ours, or `null` when it is. */
-export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<string | null> {
+export async function checkOwnership(api: ClusterApi, diff: ParsedDiff): Promise<string | null> {
   const { vmid, node } = diff.payload;
   const desired = desiredName(diff);
   let values: Readonly<Record<string, string>>;
   try {
     ({ values } = await readGuestConfig(api, node, diff.kind, vmid));
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return applyResultMessages.ownerUnreadable({ vmid, error: why });
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    return applyResultMessages.ownerUnreadable({ vmid, error: reason });
   }
   const name = values.name ?? values.hostname ?? null;
   if (name !== desired)
@@ -64,7 +64,7 @@ export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<str
 }
 
 /** The guest that a change was meant to create. */
-export interface MadeGuest {
+export interface CreatedGuest {
   readonly vmid: number;
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';
@@ -72,40 +72,40 @@ export interface MadeGuest {
 }
 
 /** Checks what a failed creation left behind, and returns the result of the change. */
-export async function leftOfCreation(
+export async function failedCreationResult(
   api: ClusterApi,
-  { vmid, node, kind, name: desired }: MadeGuest,
-  why: string,
-): Promise<ChangeEnd> {
+  { vmid, node, kind, name: desired }: CreatedGuest,
+  reason: string,
+): Promise<ChangeResult> {
   try {
-    if (await isNumberFree(api, vmid))
-      return endWith('none', 'error', applyResultMessages.creationFailed({ error: why }));
+    if (await isVmidFree(api, vmid))
+      return changeResult('none', 'error', applyResultMessages.creationFailed({ error: reason }));
     const { values } = await readGuestConfig(api, node, kind, vmid);
     const name = values.name ?? values.hostname ?? null;
     if (values.lock === undefined && name !== desired)
-      return endWith(
+      return changeResult(
         'none',
         'error',
         applyResultMessages.vmidTakenByOther({
-          error: why,
+          error: reason,
           vmid,
           name: name ?? applyResultMessages.unnamed(),
         }),
       );
-    return endWith(
+    return changeResult(
       'part',
       'error',
       values.lock === undefined
-        ? applyResultMessages.leftoverGuest({ error: why, vmid, node })
-        : applyResultMessages.leftoverLockedGuest({ error: why, vmid, node, lock: values.lock }),
+        ? applyResultMessages.leftoverGuest({ error: reason, vmid, node })
+        : applyResultMessages.leftoverLockedGuest({ error: reason, vmid, node, lock: values.lock }),
       'proxmox_error',
     );
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    return endWith(
+    return changeResult(
       'unclear',
       'error',
-      applyResultMessages.leftoverUnknown({ error: why, vmid, node, readError: error.message }),
+      applyResultMessages.leftoverUnknown({ error: reason, vmid, node, readError: error.message }),
     );
   }
 }

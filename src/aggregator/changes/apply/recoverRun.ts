@@ -6,18 +6,18 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import type { ChangeEnd } from '../judgeOutcome.ts';
-import { completionOf, endItem } from '../runs/journaledItem.ts';
+import type { ChangeResult } from '../judgeOutcome.ts';
+import { completionOf, finishItem } from '../runs/journaledItem.ts';
 import { maxInterruptionMs } from '../runs/keepLease.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
-import { filedText } from '../runs/runView.ts';
-import type { DoItem, RunControl, RunWork } from '../runs/runWorker.ts';
+import { deletionRequestedText } from '../runs/runView.ts';
+import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { readAnnounced } from './announcedChange.ts';
+import { parseRecordedChange } from './announcedChange.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
-import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
+import { interruptedChangeResult, interruptedUnknownResult } from './interruptedChange.ts';
 
 /** Recovers runs whose aggregator process stopped. */
 
@@ -33,7 +33,7 @@ export interface RecoverRunOptions {
     item: RunItemRecord,
     cluster: IntentCluster,
     context: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
-  ) => Promise<ChangeEnd | null>;
+  ) => Promise<ChangeResult | null>;
   /** How the remaining steps of a run are executed; `null` for a run that cannot continue. */
   readonly continuationOf: (run: RunRecord, cluster: IntentCluster) => RunWork | null;
 }
@@ -47,92 +47,92 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   if (run === undefined) return;
   const cluster = options.clusterOf(run.cluster);
   const work = cluster === null ? null : options.continuationOf(run, cluster);
-  if (work !== null) return options.runs.activate(uuid, { ...work, recoverItem: endOrRequeue(run, options) });
+  if (work !== null) return options.runs.activate(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
   // Another aggregator may have the cluster, or this one may get it once it has started completely.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
-  const end: DoItem = (item, control) => endInterrupted(item, run, control, options);
-  return options.runs.activate(uuid, { recoverItem: end, doItem: end });
+  const finishedItem: ItemExecutor = (item, control) => finishInterrupted(item, run, control, options);
+  return options.runs.activate(uuid, { recoverItem: finishedItem, executeItem: finishedItem });
 }
 
-function endOrRequeue(run: RunRecord, options: RecoverRunOptions): DoItem {
+function finishOrRequeue(run: RunRecord, options: RecoverRunOptions): ItemExecutor {
   return async (item, control) => {
     const { run_uuid, item_index, op, vmid, kind, name, node, options_json } = item;
     const queued = queuedItem({ run_uuid, item_index, op, vmid, kind, name, node, options_json });
     if (item.audit_entry_id !== null) {
-      const end = await endInterrupted(item, run, control, options);
-      if (end.reason !== 'not_sent') return end;
+      const finishedItem = await finishInterrupted(item, run, control, options);
+      if (finishedItem.reason !== 'not_sent') return finishedItem;
       await control.save(queued);
     }
-    await control.patiently(() => options.store.runs.releaseMigration(item));
+    await control.withStoreRetry(() => options.store.runs.releaseMigration(item));
     return queued;
   };
 }
 
 /** Determines the result of an interrupted item and completes its audit log entry. */
-async function endInterrupted(
+async function finishInterrupted(
   item: RunItemRecord,
   run: RunRecord,
   control: RunControl,
   options: RecoverRunOptions,
 ): Promise<RunItemRecord> {
-  const end = await endOf(item, run, control, options);
-  const { audit_entry_id: entry } = end;
-  if (entry !== null) await control.patiently(() => options.journal.complete(entry, completionOf(end)));
-  return end;
+  const finishedItem = await interruptedItemResult(item, run, control, options);
+  const { audit_entry_id: entry } = finishedItem;
+  if (entry !== null) await control.withStoreRetry(() => options.journal.complete(entry, completionOf(finishedItem)));
+  return finishedItem;
 }
 
-async function endOf(
+async function interruptedItemResult(
   item: RunItemRecord,
   { run_uuid: uuid, cluster: clusterKey, key_id: keyId }: RunRecord,
   { save, isStopped, isCancelled }: RunControl,
   options: RecoverRunOptions,
 ): Promise<RunItemRecord> {
   const { clock } = options;
-  const leftOut = (): RunItemRecord =>
-    endItem(
+  const canceledItem = (): RunItemRecord =>
+    finishItem(
       item,
       clock,
       'cancelled',
       'interrupted',
       isOperationName(item.op) ? applyResultMessages.stepNotStarted() : applyResultMessages.changeNotStarted(),
     );
-  if (item.status === 'queued') return leftOut();
+  if (item.status === 'queued') return canceledItem();
   if (item.op === 'delete') {
     const request = await requestOf(item, uuid, clusterKey, options.store);
-    if (request === null) return leftOut();
+    if (request === null) return canceledItem();
     const filed = { ...item, deletion_request_id: request.id };
     const reason = 'delete_routed_to_deletion_request';
-    return endItem(filed, clock, 'delete-pending-approval', reason, filedText(request.id));
+    return finishItem(filed, clock, 'delete-pending-approval', reason, deletionRequestedText(request.id));
   }
   // Nothing is sent to Proxmox until the item has recorded its audit log entry.
-  if (item.audit_entry_id === null) return leftOut();
-  let now: RunItemRecord = {
+  if (item.audit_entry_id === null) return canceledItem();
+  let current: RunItemRecord = {
     ...item,
     message: applyResultMessages.recovering(),
   };
-  await save(now);
-  const endedWith = ({ status, reason, message, outcome }: ChangeEnd): RunItemRecord => ({
-    ...endItem(now, clock, status, reason, message),
+  await save(current);
+  const finishedWith = ({ status, reason, message, outcome }: ChangeResult): RunItemRecord => ({
+    ...finishItem(current, clock, status, reason, message),
     outcome,
   });
-  const unknown = (why: string): RunItemRecord => endedWith(interruptedUnknown(why));
+  const unknown = (detail: string): RunItemRecord => finishedWith(interruptedUnknownResult(detail));
   const cluster = options.clusterOf(clusterKey);
   if (cluster === null) return unknown(changeServiceMessages.clusterRemoved({ cluster: clusterKey }));
   const onTask = async (upid: string, progress: number | null): Promise<void> => {
-    if (now.upid === upid && now.progress === progress) return;
-    now = { ...now, upid, progress };
-    await save(now);
+    if (current.upid === upid && current.progress === progress) return;
+    current = { ...current, upid, progress };
+    await save(current);
   };
   const { taskRunner } = options;
   // A run of an earlier release sends nothing at all, not even a request to stop a task.
   const cancellation = keyId === null ? {} : { isCancelled };
-  const announced = readAnnounced(item);
-  const end =
-    announced === null
+  const recorded = parseRecordedChange(item);
+  const finishedItem =
+    recorded === null
       ? await options.recoverOperation(item, cluster, { isStopped, onTask, ...cancellation })
-      : await endOfInterrupted(announced, item, taskRunner, { cluster, isStopped, onTask });
-  if (end === null) return unknown(applyResultMessages.changeNotRecorded());
-  return endedWith(end);
+      : await interruptedChangeResult(recorded, item, taskRunner, { cluster, isStopped, onTask });
+  if (finishedItem === null) return unknown(applyResultMessages.changeNotRecorded());
+  return finishedWith(finishedItem);
 }
 
 /** Finds the deletion request that an item created before its process died. */
@@ -143,6 +143,6 @@ async function requestOf(
   { deletions }: IntentStore,
 ): Promise<DeletionRecord | null> {
   if (vmid === null) return null;
-  const ofGuest = await deletions.list({ cluster, vmid, limit: 100 });
-  return ofGuest.find((request) => request.run_uuid === uuid) ?? null;
+  const guestRequests = await deletions.list({ cluster, vmid, limit: 100 });
+  return guestRequests.find((request) => request.run_uuid === uuid) ?? null;
 }

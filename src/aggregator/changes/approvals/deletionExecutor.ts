@@ -4,7 +4,7 @@ import type { Logger } from '../../../base/logger.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStep, DeletionStore } from '../../store/deletionRepository.ts';
-import type { IntentActor, MayAct } from '../intentActor.ts';
+import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
@@ -12,15 +12,15 @@ import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { decidePermission, hasApproval, mayExecute } from './allowances.ts';
+import { decidePermission, hasApproval, canExecute } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { checkBeforeExecution, passesByItself } from './lastLook.ts';
+import { checkBeforeExecution, isTemporary } from './lastLook.ts';
 import { resetToApproved } from './orderTakenBack.ts';
 import { requireTarget } from './requestGuards.ts';
-import { RequestTakenOver, RequestTask } from './requestTask.ts';
-import { byItself, takenBy } from './stepTaker.ts';
+import { RequestTakenOverError, RequestTask } from './requestTask.ts';
+import { systemEntry, actorEntry } from './stepTaker.ts';
 
 /** Executes approved deletions and rollbacks, and recovers them after a crash. */
 
@@ -29,7 +29,7 @@ export interface DeletionExecutorOptions {
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly requests: DeletionService;
-  readonly mayAct: MayAct;
+  readonly hasAnyPermission: PermissionCheck;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Identifies this process among those that share the store. */
@@ -39,7 +39,7 @@ export interface DeletionExecutorOptions {
 }
 
 /** A request that is about to be sent, and its guest at the final check. */
-interface Announced {
+interface PreparedExecution {
   readonly record: DeletionRecord;
   readonly live: LiveGuest;
 }
@@ -82,51 +82,51 @@ export class DeletionExecutor {
     const cluster = requests.clusterOf(record);
     const settings = await this.#options.settings();
     await requests.requireWrites(record, cluster, settings, actor, 'deletion_request_execute');
-    const person = mayExecute({ ...record, state: 'approved' }, actor, settings);
-    if (!person.allowed && person.code === 'permission_missing')
-      throw new ChangeRejectedError(403, person.code, person.message ?? approvalRequestMessages.notAllowed());
+    const actorCheck = canExecute({ ...record, state: 'approved' }, actor, settings);
+    if (!actorCheck.allowed && actorCheck.code === 'permission_missing')
+      throw new ChangeRejectedError(403, actorCheck.code, actorCheck.message ?? approvalRequestMessages.notAllowed());
     requireTarget(record, target);
-    const allowance = mayExecute(record, actor, settings);
-    if (!allowance.allowed) {
-      if (allowance.code !== 'wrong_state')
+    const check = canExecute(record, actor, settings);
+    if (!check.allowed) {
+      if (check.code !== 'wrong_state')
         await journal.complete(
           await journal.begin(requests.journalAction(record, actor, 'deletion_request_execute')),
-          { result: 'blocked', outcome: { reason: allowance.code } },
+          { result: 'blocked', outcome: { reason: check.code } },
         );
       throw new ChangeRejectedError(
-        allowance.code === 'wrong_state' ? 409 : 403,
-        allowance.code ?? 'wrong_state',
-        allowance.message ?? approvalRequestMessages.notAllowed(),
+        check.code === 'wrong_state' ? 409 : 403,
+        check.code ?? 'wrong_state',
+        check.message ?? approvalRequestMessages.notAllowed(),
       );
     }
-    await requests.requireInTime(record, approvalRequestMessages.expiredUnexecuted({ id }));
+    await requests.requireNotExpired(record, approvalRequestMessages.expiredUnexecuted({ id }));
     await checkBeforeExecution(record, cluster, requests.guests);
 
     const requestedAtMs = clock.now();
     const execution = { ...actor, requestedAtMs, mayWait: false };
-    return this.#carryOut(record, cluster, execution, (entry) => takenBy(actor, entry));
+    return this.#claimAndSend(record, cluster, execution, (entry) => actorEntry(actor, entry));
   }
 
   /**
    * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
    * ends the execution and leaves the request approved, with the reason.
    */
-  async goOn(waiting: DeletionRecord): Promise<void> {
+  async resumeExecution(waiting: DeletionRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
     const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = waiting;
     if (actor === null || requestedAtMs === null || this.#sending.has(id)) return;
     const nowMs = clock.now();
     if (nowMs - requestedAtMs >= resumeWindowMs) {
-      const late = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: resumeWindowMs / 60_000 })}`;
-      await store.change(waiting, { ...resetToApproved, error: late, updated_at_ms: nowMs }, byItself(late));
+      const expiredText = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: resumeWindowMs / 60_000 })}`;
+      await store.change(waiting, { ...resetToApproved, error: expiredText, updated_at_ms: nowMs }, systemEntry(expiredText));
       return;
     }
     let cluster: IntentCluster;
     try {
       cluster = requests.clusterOf(waiting);
-      const rules = await settings();
-      requireWrites(rules, cluster);
-      const { allowed, code, message } = hasApproval(waiting, rules);
+      const currentSettings = await settings();
+      requireWrites(currentSettings, cluster);
+      const { allowed, code, message } = hasApproval(waiting, currentSettings);
       if (!allowed)
         throw new ChangeRejectedError(
           403,
@@ -134,7 +134,7 @@ export class DeletionExecutor {
           message ?? approvalRequestMessages.notApproved(),
         );
       const action = actionOf(waiting);
-      if (!(await this.#options.mayAct(actor, [action.permission(waiting.kind), decidePermission])))
+      if (!(await this.#options.hasAnyPermission(actor, [action.permission(waiting.kind), decidePermission])))
         throw new ChangeRejectedError(
           403,
           'key_revoked',
@@ -151,8 +151,8 @@ export class DeletionExecutor {
     }
     try {
       const execution = { actor, keyId: null, requestedAtMs, mayWait: true };
-      await this.#carryOut(waiting, cluster, execution, (entry) =>
-        byItself(approvalRequestMessages.resumedAfterRestart(), entry),
+      await this.#claimAndSend(waiting, cluster, execution, (entry) =>
+        systemEntry(approvalRequestMessages.resumedAfterRestart(), entry),
       );
     } catch (error) {
       // The reason is stored in the request.
@@ -162,7 +162,7 @@ export class DeletionExecutor {
   }
 
   /** Claims a request, records the execution and sends the call. */
-  async #carryOut(
+  async #claimAndSend(
     record: DeletionRecord,
     cluster: IntentCluster,
     execution: Execution,
@@ -184,20 +184,20 @@ export class DeletionExecutor {
         // Clears the task of an earlier attempt that Proxmox rejected.
         upid: null,
         audit_entry_id: auditEntry,
-        lease_owner: this.#token(),
+        lease_owner: this.#newLeaseOwner(),
         lease_expires_at_ms: nowMs + leaseMs,
         error: null,
       },
       step(auditEntry),
     );
-    if (claimed === null) return requests.raced(id);
+    if (claimed === null) return requests.throwConflict(id);
     this.#sending.add(id);
     try {
-      const announced = await this.#announce(claimed, execution, cluster).catch(async (error: unknown) => {
+      const prepared = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
         if (error instanceof ChangeRejectedError) await this.#leaveApproved(claimed, error, execution.mayWait);
         throw error;
       });
-      return await this.#send(announced, cluster);
+      return await this.#send(prepared, cluster);
     } finally {
       this.#sending.delete(id);
     }
@@ -210,13 +210,13 @@ export class DeletionExecutor {
     if (this.#sending.has(abandoned.id) || this.#running.has(abandoned.id)) return;
     const nowMs = clock.now();
     const record = await store.change(abandoned, {
-      lease_owner: this.#token(),
+      lease_owner: this.#newLeaseOwner(),
       lease_expires_at_ms: nowMs + this.#options.leaseMs,
     });
     if (record === null) return;
-    if (record.destroy_sent_at_ms === null) return this.#takeUp(record);
+    if (record.destroy_sent_at_ms === null) return this.#recoverUnsent(record);
     const task = this.#taskOf(record, requests.clusterOf(record));
-    this.#keep(
+    this.#track(
       record,
       task.finish(
         record.upid === null
@@ -238,8 +238,8 @@ export class DeletionExecutor {
     await Promise.all(this.#running.values());
   }
 
-  /** Returns a request whose process died before sending to `approved`, and resumes it with {@link goOn}. */
-  async #takeUp(abandoned: DeletionRecord): Promise<void> {
+  /** Returns a request whose process died before sending to `approved`, and resumes it with {@link resumeExecution}. */
+  async #recoverUnsent(abandoned: DeletionRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const note = approvalRequestMessages.stoppedBeforeSending();
     if (abandoned.audit_entry_id !== null)
@@ -248,20 +248,20 @@ export class DeletionExecutor {
     const approved = await store.change(
       abandoned,
       { ...resetToApproved, executed_by, executed_at_ms, updated_at_ms: clock.now() },
-      byItself(note),
+      systemEntry(note),
     );
-    if (approved !== null) await this.goOn(approved);
+    if (approved !== null) await this.resumeExecution(approved);
   }
 
   /** Returns a request whose call was not sent to `approved`, and stores the reason. */
-  async #leaveApproved(seen: DeletionRecord, rejection: ChangeRejectedError, mayWait: boolean): Promise<void> {
+  async #leaveApproved(known: DeletionRecord, rejection: ChangeRejectedError, mayWait: boolean): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
     // Reload it, because the final check updates the node of a guest that has moved.
-    const record = await requests.find(seen.id);
-    if (record.state !== seen.state || record.lease_owner !== seen.lease_owner) return;
+    const record = await requests.find(known.id);
+    if (record.state !== known.state || record.lease_owner !== known.lease_owner) return;
     const { detail: error, reason } = rejection;
-    const stands = mayWait && passesByItself(rejection);
-    if (stands && record.state === 'approved' && record.error === error) return;
+    const keepsWaiting = mayWait && isTemporary(rejection);
+    if (keepsWaiting && record.state === 'approved' && record.error === error) return;
     if (record.audit_entry_id !== null && reason !== 'journal_unavailable')
       await journal.complete(record.audit_entry_id, {
         result: 'blocked',
@@ -269,11 +269,11 @@ export class DeletionExecutor {
         outcome: { reason },
       });
     const { executed_by, executed_at_ms } = record;
-    const execution = stands ? { executed_by, executed_at_ms } : {};
+    const execution = keepsWaiting ? { executed_by, executed_at_ms } : {};
     await store.change(
       record,
       { ...resetToApproved, ...execution, error, updated_at_ms: clock.now() },
-      byItself(error),
+      systemEntry(error),
     );
   }
 
@@ -281,7 +281,7 @@ export class DeletionExecutor {
    * Performs the steps between the claim and the call: the audit log entry, the final check, and recording the time
    * of sending.
    */
-  async #announce(claimed: DeletionRecord, actor: JournalActor, cluster: IntentCluster): Promise<Announced> {
+  async #prepare(claimed: DeletionRecord, actor: JournalActor, cluster: IntentCluster): Promise<PreparedExecution> {
     const { clock, journal, requests } = this.#options;
     const { id, audit_entry_id: auditEntry } = claimed;
     try {
@@ -312,17 +312,17 @@ export class DeletionExecutor {
       was_running: live.status === 'running' ? 1 : 0,
       lease_expires_at_ms: nowMs + sendLeaseMs,
     });
-    return { record: sent ?? (await requests.raced(id)), live };
+    return { record: sent ?? (await requests.throwConflict(id)), live };
   }
 
-  async #send({ record, live }: Announced, cluster: IntentCluster): Promise<DeletionRecord> {
+  async #send({ record, live }: PreparedExecution, cluster: IntentCluster): Promise<DeletionRecord> {
     const action = actionOf(record);
     const task = this.#taskOf(record, cluster);
     let dispatch: Dispatch;
     try {
       dispatch = await task.dispatch(() => action.send(record, live, cluster));
     } catch (error) {
-      if (error instanceof RequestTakenOver) return this.#options.requests.find(record.id);
+      if (error instanceof RequestTakenOverError) return this.#options.requests.find(record.id);
       throw error;
     }
     if (dispatch.state === 'refused') {
@@ -342,7 +342,7 @@ export class DeletionExecutor {
       );
     }
     const sent = task.record;
-    this.#keep(sent, task.finish(dispatch));
+    this.#track(sent, task.finish(dispatch));
     return sent;
   }
 
@@ -351,11 +351,11 @@ export class DeletionExecutor {
   }
 
   /** Returns a unique lease owner, which distinguishes this attempt from earlier ones in the same process. */
-  #token(): string {
+  #newLeaseOwner(): string {
     return `${this.#options.owner}/${randomUUID()}`;
   }
 
-  #keep(record: DeletionRecord, work: Promise<void>): void {
+  #track(record: DeletionRecord, work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
         this.#options.logger.error('could not follow an approved request; it will be recovered later', {

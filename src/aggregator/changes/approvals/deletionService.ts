@@ -10,16 +10,16 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { timeOfCluster } from '../clusterTime.ts';
+import { readClusterTime } from '../clusterTime.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import { lackFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionRequest, ApprovalBlocker } from './actions/guardedAction.ts';
-import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
-import { mayApprove, mayReject } from './allowances.ts';
+import { actionOf, guardedActions, requiredPrivilegeOf } from './actions/guardedActions.ts';
+import { canApprove, canReject } from './allowances.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { materialOf } from './guestSnapshot.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
@@ -27,7 +27,7 @@ import { guestUnreadable, LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingMarks.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
 import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
-import { byItself, takenBy } from './stepTaker.ts';
+import { systemEntry, actorEntry } from './stepTaker.ts';
 
 /** Creates, approves, rejects and expires approval requests. */
 
@@ -53,7 +53,7 @@ export type JournalActor = Pick<AuditAction, 'actor' | 'keyId'>;
 const dayMs = 24 * 3600_000;
 
 /** Tolerated difference between the clocks of the aggregator and a cluster. */
-const clockSlackMs = 5 * 60_000;
+const clockToleranceMs = 5 * 60_000;
 
 /**
  * Manages approval requests up to the decision: one person requests and another decides (safety model, invariants 3
@@ -113,8 +113,8 @@ export class DeletionService {
         live,
         cluster,
       );
-      const [lack] = await lackFindings([needOf(action, vmid)], new ClusterProbe(cluster.api));
-      blocker ??= lack ?? null;
+      const [missingPrivilege] = await missingPrivilegeFindings([requiredPrivilegeOf(action, vmid)], new ClusterProbe(cluster.api));
+      blocker ??= missingPrivilege ?? null;
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, request.vmid, error) : error;
     }
@@ -124,7 +124,7 @@ export class DeletionService {
         blocker.code,
         `${blocker.message} ${approvalRequestMessages.notCreated()}`,
       );
-    const entry = await this.#mustBegin({
+    const entry = await this.#beginAuditEntry({
       actor: actor.actor,
       keyId: actor.keyId,
       action: 'deletion_request_create',
@@ -159,14 +159,14 @@ export class DeletionService {
         run_uuid: request.runUuid,
         snapshot: live.snapshot,
       },
-      takenBy(actor, entry, request.reason),
+      actorEntry(actor, entry, request.reason),
     );
     if (created === null) {
       const open = await store.findOpen(cluster.key, request.vmid);
       // An earlier attempt of the same run created the request, but lost the connection to the store.
       if (open !== null && request.runUuid !== null && open.run_uuid === request.runUuid) {
         await journal.complete(entry, { result: 'skipped', outcome: { deletion_request_id: open.id } });
-        return this.pendingTags.put(open, cluster, actor);
+        return this.pendingTags.add(open, cluster, actor);
       }
       await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
       const guest = { vmid: request.vmid, cluster: cluster.key };
@@ -190,7 +190,7 @@ export class DeletionService {
           error,
         }),
       );
-    return this.pendingTags.put(created, cluster, actor);
+    return this.pendingTags.add(created, cluster, actor);
   }
 
   /** Approves a request without executing it, and tags the guest if the tag is missing. */
@@ -201,7 +201,7 @@ export class DeletionService {
     const settings = await this.#options.settings();
     await this.requireWrites(record, cluster, settings, actor, 'deletion_request_approve');
     const begin = () => journal.begin(this.journalAction(record, actor, 'deletion_request_approve'));
-    const permission = mayApprove({ ...record, state: 'pending' }, actor, settings);
+    const permission = canApprove({ ...record, state: 'pending' }, actor, settings);
     if (!permission.allowed) {
       await journal.complete(await begin(), { result: 'blocked', outcome: { reason: permission.code } });
       throw new ChangeRejectedError(
@@ -211,7 +211,7 @@ export class DeletionService {
       );
     }
     requireTarget(record, target);
-    const state = mayApprove(record, actor, settings);
+    const state = canApprove(record, actor, settings);
     if (!state.allowed)
       throw new ChangeRejectedError(
         409,
@@ -220,7 +220,7 @@ export class DeletionService {
       );
     // Approving again has no effect.
     if (record.state === 'approved') return record;
-    await this.requireInTime(record, approvalRequestMessages.expiredUndecided({ id }));
+    await this.requireNotExpired(record, approvalRequestMessages.expiredUndecided({ id }));
     const live = await this.guests.requireSame(record, cluster);
     // An approval applies only to the guest as it was requested.
     const changed = this.guests.materialChanges(record, live);
@@ -253,26 +253,26 @@ export class DeletionService {
         expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
         approved_material: materialOf(live.snapshot),
       },
-      takenBy(actor, entry),
+      actorEntry(actor, entry),
     );
     await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
-    if (approved === null) return this.raced(id);
+    if (approved === null) return this.throwConflict(id);
     // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
-    return this.pendingTags.put(approved, cluster, actor);
+    return this.pendingTags.add(approved, cluster, actor);
   }
 
   /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
   async reject(id: number, actor: IntentActor, reason: string): Promise<DeletionRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
-    const permission = mayReject({ ...record, state: 'pending' }, actor);
+    const permission = canReject({ ...record, state: 'pending' }, actor);
     if (!permission.allowed)
       throw new ChangeRejectedError(
         403,
         permission.code ?? 'forbidden',
         permission.message ?? approvalRequestMessages.notAllowed(),
       );
-    const state = mayReject(record, actor);
+    const state = canReject(record, actor);
     if (!state.allowed)
       throw new ChangeRejectedError(
         409,
@@ -287,10 +287,10 @@ export class DeletionService {
     const rejected = await store.change(
       record,
       { state: 'rejected', reject_reason: reason, updated_at_ms: nowMs },
-      takenBy(actor, entry, reason),
+      actorEntry(actor, entry, reason),
     );
     await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
-    return rejected === null ? this.raced(id) : this.pendingTags.takeOff(rejected);
+    return rejected === null ? this.throwConflict(id) : this.pendingTags.remove(rejected);
   }
 
   /**
@@ -298,21 +298,21 @@ export class DeletionService {
    * starts with a wrong clock does not reject valid requests.
    */
   async expire(record: DeletionRecord): Promise<void> {
-    if ((await this.#isOver(record)) === true) await this.#rejectByTime(record);
+    if ((await this.#isExpired(record)) === true) await this.#rejectExpired(record);
   }
 
   /** Rejects an expired request and throws a 409 that starts with `expiredText`. Does nothing for a valid request. */
-  async requireInTime(record: DeletionRecord, expiredText: string): Promise<void> {
+  async requireNotExpired(record: DeletionRecord, expiredText: string): Promise<void> {
     if (this.#options.clock.now() < record.expires_at_ms) return;
-    const isOver = await this.#isOver(record);
-    if (isOver === false) return;
-    if (isOver === true) await this.#rejectByTime(record);
+    const isExpired = await this.#isExpired(record);
+    if (isExpired === false) return;
+    if (isExpired === true) await this.#rejectExpired(record);
     throw new ChangeRejectedError(
       409,
       'expired',
       [
         expiredText,
-        ...(isOver === true ? [approvalRequestMessages.rejectedOnExpiry()] : []),
+        ...(isExpired === true ? [approvalRequestMessages.rejectedOnExpiry()] : []),
         actionOf(record).notPerformedText,
         approvalRequestMessages.createNewRequest(),
       ].join(' '),
@@ -323,14 +323,14 @@ export class DeletionService {
    * Returns whether a request has also expired by the cluster's clock; `null` when the cluster does not report its
    * time.
    */
-  async #isOver(record: DeletionRecord): Promise<boolean | null> {
+  async #isExpired(record: DeletionRecord): Promise<boolean | null> {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null) return true;
-    const timeMs = await timeOfCluster(cluster.api);
-    return timeMs === null ? null : timeMs >= record.expires_at_ms - clockSlackMs;
+    const timeMs = await readClusterTime(cluster.api);
+    return timeMs === null ? null : timeMs >= record.expires_at_ms - clockToleranceMs;
   }
 
-  async #rejectByTime(record: DeletionRecord): Promise<void> {
+  async #rejectExpired(record: DeletionRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const entry = await journal.begin({
       actor: 'proxbox',
@@ -344,10 +344,10 @@ export class DeletionService {
     const rejected = await store.change(
       record,
       { state: 'rejected', reject_reason: 'TTL', updated_at_ms: nowMs },
-      byItself('TTL', entry),
+      systemEntry('TTL', entry),
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
-    if (rejected !== null) await this.pendingTags.takeOff(rejected);
+    if (rejected !== null) await this.pendingTags.remove(rejected);
   }
 
   /** Returns why an open request rules out an operation, or `null` if none does. */
@@ -384,7 +384,7 @@ export class DeletionService {
   }
 
   /** Throws the 409 for a request that was changed concurrently. */
-  async raced(id: number): Promise<never> {
+  async throwConflict(id: number): Promise<never> {
     const now = await this.find(id);
     throw new ChangeRejectedError(
       409,
@@ -413,7 +413,7 @@ export class DeletionService {
   }
 
   /** Starts an audit log entry. Throws a 503, which prevents the action, when the log cannot be written. */
-  async #mustBegin(action: AuditAction): Promise<string> {
+  async #beginAuditEntry(action: AuditAction): Promise<string> {
     try {
       return await this.#options.journal.begin(action);
     } catch (error) {

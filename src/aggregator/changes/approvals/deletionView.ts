@@ -7,7 +7,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
-import { mayApprove, mayExecute, mayReject } from './allowances.ts';
+import { canApprove, canExecute, canReject } from './allowances.ts';
 
 /** Converts an approval request to its API representation, including what the viewer may do with it now. */
 export function toWireDeletion(
@@ -27,8 +27,8 @@ export function toWireDeletion(
           message: changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
         }
       : writeBlocker(settings, cluster);
-  const gated = (allowance: ReturnType<typeof mayApprove>): ReturnType<typeof mayApprove> =>
-    allowance.allowed && gate !== null ? { allowed: false, ...gate } : allowance;
+  const gated = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
+    check.allowed && gate !== null ? { allowed: false, ...gate } : check;
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
@@ -48,9 +48,9 @@ export function toWireDeletion(
       at: seconds(step.at_ms),
     })),
     may: {
-      approve: gated(mayApprove(record, actor, settings)),
-      reject: mayReject(record, actor),
-      execute: gated(mayExecute(record, actor, settings)),
+      approve: gated(canApprove(record, actor, settings)),
+      reject: canReject(record, actor),
+      execute: gated(canExecute(record, actor, settings)),
     },
   };
 }

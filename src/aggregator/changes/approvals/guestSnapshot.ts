@@ -8,7 +8,7 @@ import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConseq
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Records the state of a guest for an approval request, and compares recorded states. */
@@ -41,7 +41,7 @@ export async function readLiveGuest(
   const facts = await probe.facts();
   const guest = facts.guests.get(vmid);
   if (guest === undefined || guest.node === null) {
-    if (guest === undefined && (await isNumberFree(api, vmid))) return { gone: true, facts };
+    if (guest === undefined && (await isVmidFree(api, vmid))) return { gone: true, facts };
     throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
   }
   // The resource list can be 10s old, so read the status from the guest itself.
@@ -104,7 +104,7 @@ export function identityOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string,
 }
 
 /** Keys that change automatically or through the request itself, and do not affect what would be lost. */
-const immaterial = new Set(['tags', 'digest', 'lock', 'vmgenid', 'meta', 'smbios1', 'parent', 'description']);
+const ignoredKeys = new Set(['tags', 'digest', 'lock', 'vmgenid', 'meta', 'smbios1', 'parent', 'description']);
 
 /** Returns the properties that must not change between request, approval and execution, as comparable strings. */
 export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, string> {
@@ -117,7 +117,7 @@ export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, stri
     ['name', snapshot.name ?? ''],
     ['identity', snapshot.identity ?? ''],
     ...Object.entries(snapshot.config).filter(
-      ([key]) => !immaterial.has(key) && key !== 'name' && key !== 'hostname',
+      ([key]) => !ignoredKeys.has(key) && key !== 'name' && key !== 'hostname',
     ),
     ['HA', ha],
   ]);

@@ -18,7 +18,7 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
   if (!actor.has('netbox_plugin')) return false;
   if (trustedNetBoxActors !== undefined)
     return trustedNetBoxActors.some((name) => isSameActor(name, actor.actor));
-  return normalizeActorName(actor.actor).includes('netbox') && !personalPermissions.some((one) => actor.has(one));
+  return normalizeActorName(actor.actor).includes('netbox') && !personalPermissions.some((candidate) => actor.has(candidate));
 }
 
 /**
@@ -27,7 +27,7 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
  */
 export function sharedKeyRejection(actor: IntentActor, settings: IntentSettings): ChangeRejectedError | null {
   if (settings.hasStrictApprovals !== true) return null;
-  const issuer = actor.keyMakers.find((maker) => !maker.endsWith(serverActorSuffix));
+  const issuer = actor.keyIssuers.find((issuerName) => !issuerName.endsWith(serverActorSuffix));
   if (issuer === undefined) return null;
   return new ChangeRejectedError(
     403,

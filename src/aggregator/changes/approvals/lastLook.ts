@@ -11,7 +11,7 @@ import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 /** The final check of a guest before an approved request is sent to Proxmox. */
 
 /** Rejection reasons that resolve without any change to the guest. */
-const passing: ReadonlySet<string> = new Set([
+const temporaryReasons: ReadonlySet<string> = new Set([
   'cluster_unreachable',
   'not_quorate',
   'guest_locked',
@@ -19,8 +19,8 @@ const passing: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns whether an execution may wait for this blocker. It must not wait if a user started or changed the guest. */
-export function passesByItself({ reason }: ChangeRejectedError): boolean {
-  return passing.has(reason);
+export function isTemporary({ reason }: ChangeRejectedError): boolean {
+  return temporaryReasons.has(reason);
 }
 
 /**
@@ -34,13 +34,13 @@ export async function checkBeforeExecution(
 ): Promise<LiveGuest> {
   const live = await guests.requireSame(record, cluster);
   const action = actionOf(record);
-  const nothing = action.notPerformedText;
+  const notPerformed = action.notPerformedText;
   const guest = { vmid: record.vmid, cluster: record.cluster };
   if (live.quorate !== true)
     throw new ChangeRejectedError(
       409,
       'not_quorate',
-      `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${nothing}`,
+      `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${notPerformed}`,
     );
   if (record.approved_material !== materialOf(live.snapshot))
     throw new ChangeRejectedError(
@@ -48,7 +48,7 @@ export async function checkBeforeExecution(
       'guest_changed',
       [
         approvalRequestMessages.changedSinceApproval(guest),
-        nothing,
+        notPerformed,
         approvalRequestMessages.reviewAndRecreate(),
       ].join(' '),
     );
@@ -58,7 +58,7 @@ export async function checkBeforeExecution(
       'guest_locked',
       [
         approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }),
-        nothing,
+        notPerformed,
         approvalRequestMessages.waitForLock(),
       ].join(' '),
     );
@@ -68,6 +68,6 @@ export async function checkBeforeExecution(
   } catch (error) {
     throw error instanceof HttpFailure ? guestUnreadable(cluster, record.vmid, error) : error;
   }
-  if (blocker !== null) throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${nothing}`);
+  if (blocker !== null) throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${notPerformed}`);
   return live;
 }

@@ -8,8 +8,8 @@ import { ChangeRejectedError } from '../intentRefusal.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { type LiveGuest, materialParts, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
-import { replacement } from './replacement.ts';
-import { byItself } from './stepTaker.ts';
+import { replacementReason } from './replacement.ts';
+import { systemEntry } from './stepTaker.ts';
 import { readLastBackup } from './takenAlong.ts';
 
 /** Reads the guests of approval requests from the live cluster. */
@@ -69,24 +69,24 @@ export class LiveGuests {
     const changes = snapshotChanges(record.snapshot, live.snapshot);
     const material = this.materialChanges(record, live).length > 0;
     const [along, backup] = await Promise.all([
-      actionOf(record).consequences(record, live, cluster),
+      actionOf(record).sideEffects(record, live, cluster),
       readLastBackup(cluster.api, record.vmid, live.facts),
     ]);
-    const seen = {
+    const details = {
       ...{ changes, material, status: live.status, node: live.node, ha: live.snapshot.ha },
       ...{ along, last_backup: backup },
     };
-    const replaced = replacement(record, live);
+    const replaced = replacementReason(record, live);
     if (replaced !== null)
-      return { live: 'replaced', message: `${replaced} ${approvalRequestMessages.rejectRequest()}`, ...seen };
+      return { live: 'replaced', message: `${replaced} ${approvalRequestMessages.rejectRequest()}`, ...details };
     return changes.length === 0
-      ? { live: 'same', message: null, ...seen }
+      ? { live: 'same', message: null, ...details }
       : {
           live: 'changed',
           message: (material
             ? approvalRequestMessages.materialDifferences
             : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
-          ...seen,
+          ...details,
         };
   }
 
@@ -101,30 +101,30 @@ export class LiveGuests {
   /** Returns the live guest of a request. Throws a 409 when it was deleted, replaced or moved. */
   async requireSame(record: DeletionRecord, cluster: IntentCluster): Promise<LiveGuest> {
     const live = await this.read(cluster, record);
-    const nothing = actionOf(record).notPerformedText;
+    const notPerformed = actionOf(record).notPerformedText;
     if (live === null)
       throw new ChangeRejectedError(
         409,
         'guest_gone',
         [
           changeServiceMessages.guestGone({ vmid: record.vmid, cluster: cluster.key }),
-          nothing,
+          notPerformed,
           approvalRequestMessages.rejectRequest(),
         ].join(' '),
       );
-    const replaced = replacement(record, live);
+    const replaced = replacementReason(record, live);
     if (replaced !== null)
       throw new ChangeRejectedError(
         409,
         'guest_replaced',
-        [replaced, nothing, approvalRequestMessages.rejectRequest()].join(' '),
+        [replaced, notPerformed, approvalRequestMessages.rejectRequest()].join(' '),
       );
     if (live.node !== record.node) {
       const nowMs = this.#clock.now();
       await this.#store.change(
         record,
         { node: live.node, updated_at_ms: nowMs },
-        byItself(approvalRequestMessages.guestMovedNote({ from: record.node, to: live.node })),
+        systemEntry(approvalRequestMessages.guestMovedNote({ from: record.node, to: live.node })),
       );
       throw new ChangeRejectedError(
         409,
@@ -136,7 +136,7 @@ export class LiveGuests {
             from: record.node,
             to: live.node,
           }),
-          nothing,
+          notPerformed,
           approvalRequestMessages.reviewAgain(),
         ].join(' '),
         { node: live.node },

@@ -10,7 +10,7 @@ import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import type { LiveGuests } from './liveGuests.ts';
 import { setPendingTag } from './pendingTag.ts';
-import { replacement } from './replacement.ts';
+import { replacementReason } from './replacement.ts';
 
 /** Keeps the pending-deletion tag of guests in step with their requests. */
 
@@ -37,14 +37,14 @@ const retryMs = 5 * 60_000;
 export class PendingTagManager {
   readonly #options: PendingTagManagerOptions;
   /** Monotonic time of the last attempt to remove a tag, by request ID. */
-  readonly #triedMs = new Map<number, number>();
+  readonly #lastAttemptMs = new Map<number, number>();
 
   constructor(options: PendingTagManagerOptions) {
     this.#options = options;
   }
 
   /** Tags the guest of a new request. If that fails, the request remains valid and records that it is untagged. */
-  put(record: DeletionRecord, cluster: IntentCluster, actor: TagActor): Promise<DeletionRecord> {
+  add(record: DeletionRecord, cluster: IntentCluster, actor: TagActor): Promise<DeletionRecord> {
     if (!actionOf(record).tagsGuest || record.tagged === 1) return Promise.resolve(record);
     return this.#set(record, cluster, true, actor);
   }
@@ -53,23 +53,23 @@ export class PendingTagManager {
    * Removes the tag if write access is enabled. If that fails, the record is not marked as untagged, so {@link retry}
    * will find it.
    */
-  async takeOff(record: DeletionRecord): Promise<DeletionRecord> {
+  async remove(record: DeletionRecord): Promise<DeletionRecord> {
     const { store, clock, guests } = this.#options;
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null || record.tagged === 0) return record;
-    this.#triedMs.set(record.id, clock.monotonicMs());
+    this.#lastAttemptMs.set(record.id, clock.monotonicMs());
     try {
       requireWrites(await this.#options.settings(), cluster);
       const live = await guests.read(cluster, record);
-      const isOthers =
+      const isForeignTag =
         live === null ||
-        replacement(record, live) !== null ||
+        replacementReason(record, live) !== null ||
         (await store.findOpen(record.cluster, record.vmid)) !== null;
       // There is nothing to remove if the guest was deleted or replaced, or the tag belongs to another request.
-      const after = isOthers
+      const after = isForeignTag
         ? ((await store.change(record, { tagged: 0 })) ?? record)
         : await this.#set({ ...record, node: live.node }, cluster, false, { actor: 'proxbox', keyId: null });
-      if (after.tagged === 0) this.#triedMs.delete(record.id);
+      if (after.tagged === 0) this.#lastAttemptMs.delete(record.id);
       return after;
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
@@ -77,11 +77,11 @@ export class PendingTagManager {
     }
   }
 
-  /** Retries a failed {@link takeOff}, at most once every few minutes. */
+  /** Retries a failed {@link remove}, at most once every few minutes. */
   async retry(record: DeletionRecord): Promise<void> {
-    const triedMs = this.#triedMs.get(record.id);
-    if (triedMs === undefined || this.#options.clock.monotonicMs() - triedMs >= retryMs)
-      await this.takeOff(record);
+    const lastAttemptMs = this.#lastAttemptMs.get(record.id);
+    if (lastAttemptMs === undefined || this.#options.clock.monotonicMs() - lastAttemptMs >= retryMs)
+      await this.remove(record);
   }
 
   async #set(
@@ -108,15 +108,15 @@ export class PendingTagManager {
         );
       });
     } catch (error) {
-      const isUndone = entries.length === 0 || (error instanceof HttpFailure && !mayHaveHappened(error));
+      const isNotApplied = entries.length === 0 || (error instanceof HttpFailure && !mayHaveHappened(error));
       logger.warn('could not update the pending-deletion tag', {
         cluster: record.cluster,
         vmid: record.vmid,
         isOn,
         cause: error instanceof Error ? error.message : String(error),
       });
-      tagged = isOn && isUndone ? 0 : null;
-      result = isUndone ? 'failed' : 'outcome_unknown';
+      tagged = isOn && isNotApplied ? 0 : null;
+      result = isNotApplied ? 'failed' : 'outcome_unknown';
     }
     for (const entry of entries)
       await journal.complete(entry, { result }).catch((error: unknown) =>

@@ -1,5 +1,5 @@
 import { sendChange } from '../guest/sendChange.ts';
-import { pendingTag, tagsIn } from '../guest/tags.ts';
+import { pendingTag, parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { guestPath } from '../intentCluster.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
@@ -21,14 +21,14 @@ export async function setPendingTag(
   kind: 'qemu' | 'lxc',
   vmid: number,
   isOn: boolean,
-  announce: () => Promise<void>,
+  beforeWrite: () => Promise<void>,
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { values, digest } = await readGuestConfig(api, node, kind, vmid);
-    const tags = tagsIn(values.tags ?? '');
+    const tags = parseTags(values.tags ?? '');
     if (tags.includes(pendingTag) === isOn) return;
     const desired = isOn ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
-    if (attempt === 1) await announce();
+    if (attempt === 1) await beforeWrite();
     try {
       await sendChange(api, {
         method: 'PUT',

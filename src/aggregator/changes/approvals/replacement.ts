@@ -1,6 +1,6 @@
 import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
-import { pendingTag, tagsIn } from '../guest/tags.ts';
+import { pendingTag, parseTags } from '../guest/tags.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 
@@ -12,22 +12,22 @@ import type { LiveGuest } from './guestSnapshot.ts';
  *
  * @param mayBeRolledBack whether a VM that has since been rolled back counts as the same guest
  */
-export function replacement(
+export function replacementReason(
   record: Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'snapshot' | 'tagged' | 'action'>,
   live: LiveGuest,
   { mayBeRolledBack = false } = {},
 ): string | null {
-  const other = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
-  if (live.snapshot.kind !== record.kind) return other;
-  const [was, is] = [record.snapshot.identity, live.snapshot.identity];
-  if (was !== null && is !== null && was !== is) {
-    const isSameMachine = withoutGeneration(was) !== '' && withoutGeneration(was) === withoutGeneration(is);
-    if (!isSameMachine) return other;
+  const reusedText = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
+  if (live.snapshot.kind !== record.kind) return reusedText;
+  const [recordedIdentity, currentIdentity] = [record.snapshot.identity, live.snapshot.identity];
+  if (recordedIdentity !== null && currentIdentity !== null && recordedIdentity !== currentIdentity) {
+    const isSameMachine = withoutGeneration(recordedIdentity) !== '' && withoutGeneration(recordedIdentity) === withoutGeneration(currentIdentity);
+    if (!isSameMachine) return reusedText;
     return mayBeRolledBack
       ? null
       : approvalRequestMessages.guestRestored({ vmid: record.vmid, cluster: record.cluster });
   }
-  return record.kind === 'lxc' && record.tagged === 1 && !tagsIn(live.tags).includes(pendingTag)
+  return record.kind === 'lxc' && record.tagged === 1 && !parseTags(live.tags).includes(pendingTag)
     ? approvalRequestMessages.tagLost({ vmid: record.vmid, cluster: record.cluster })
     : null;
 }

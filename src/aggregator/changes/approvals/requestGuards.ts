@@ -28,21 +28,21 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
 
 /** Throws a 409 when the target that the caller repeats differs from the target of the request. */
 export function requireTarget(record: DeletionRecord, target: DeletionTarget): void {
-  const isSameAct = (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
-  if (isSameAct && target.vmid === record.vmid && target.node === record.node && target.kind === record.kind)
+  const isSameAction = (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
+  if (isSameAction && target.vmid === record.vmid && target.node === record.node && target.kind === record.kind)
     return;
   throw new ChangeRejectedError(
     409,
     'target_mismatch',
     approvalRequestMessages.targetMismatch({
       id: record.id,
-      expected: described({ ...record, snapshot: record.target?.name }),
-      actual: described(target),
+      expected: describeTarget({ ...record, snapshot: record.target?.name }),
+      actual: describeTarget(target),
     }),
   );
 }
 
-function described({ action = 'destroy', snapshot, kind, vmid, node }: DeletionTarget): string {
+function describeTarget({ action = 'destroy', snapshot, kind, vmid, node }: DeletionTarget): string {
   const guest = { kind, vmid, node };
   if (snapshot === undefined)
     return action === 'destroy'

@@ -6,8 +6,8 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
-import { RunInterrupted } from '../runErrors.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
+import { RunInterruptedError } from '../runErrors.ts';
 import {
   type CallResult,
   type Dispatch,
@@ -15,16 +15,16 @@ import {
   type TaskContext,
   type TaskJob,
   type Undecided,
-  type Waiting,
+  type WaitState,
 } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { approvedActionMessages } from './actions/approvedActionMessages.ts';
-import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
+import { type ActionResult, type FailureEvidence, unknownResult } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import type { DeletionService } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { resetToApproved } from './orderTakenBack.ts';
-import { byItself } from './stepTaker.ts';
+import { systemEntry } from './stepTaker.ts';
 
 /** Follows the Proxmox task of an approved request. */
 
@@ -49,7 +49,7 @@ const nodeTimeoutMs = 15 * 60_000;
 export class RequestTask {
   readonly #options: RequestTaskOptions;
   readonly #cluster: IntentCluster;
-  readonly #job: TaskJob<ActionEnd>;
+  readonly #job: TaskJob<ActionResult>;
   readonly #context: TaskContext;
   #record: DeletionRecord;
 
@@ -62,7 +62,7 @@ export class RequestTask {
       task: { node, vmid, types: actionOf(record).taskTypes[kind] },
       timeoutMs: nodeTimeoutMs,
       searchMs: maxStartDelayMs,
-      isEffectVisible: () => isNumberFree(cluster.api, vmid),
+      isEffectVisible: () => isVmidFree(cluster.api, vmid),
       verify: (call, waiting) => this.#verify(call, waiting),
       unverified: () => 'retry',
     };
@@ -103,15 +103,15 @@ export class RequestTask {
 
   /** Waits for the result and stores it. At shutdown it releases the lease, so that the next process continues at once. */
   async finish(dispatch: Dispatch): Promise<void> {
-    let end: ActionEnd;
+    let actionResult: ActionResult;
     try {
-      end = await this.#options.taskRunner.finish(this.#job, dispatch, this.#context);
+      actionResult = await this.#options.taskRunner.finish(this.#job, dispatch, this.#context);
     } catch (error) {
-      if (!(error instanceof RunInterrupted)) throw error;
+      if (!(error instanceof RunInterruptedError)) throw error;
       await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
       return;
     }
-    await (end.outcome === 'refused' ? this.leaveApproved(end.message) : this.#end(end));
+    await (actionResult.outcome === 'refused' ? this.leaveApproved(actionResult.message) : this.#storeResult(actionResult));
   }
 
   /** Returns the request to `approved` after a call that changed nothing. A user has to execute it again. */
@@ -127,39 +127,39 @@ export class RequestTask {
     await store.change(
       record,
       { ...resetToApproved, error: message, updated_at_ms: clock.now() },
-      byItself(message),
+      systemEntry(message),
     );
   }
 
-  async #verify(call: CallResult, { elapsedMs, isLate }: Waiting): Promise<ActionEnd | Undecided> {
+  async #verify(call: CallResult, { elapsedMs, hasTimedOut }: WaitState): Promise<ActionResult | Undecided> {
     const record = this.#record;
     const action = actionOf(record);
     if (call.state === 'ok') {
       const { clock } = this.#options;
-      const end = {
+      const actionResult = {
         get sinceS() {
           return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
         },
         warnings: call.warnings,
-        sinceEndS: elapsedMs / 1000,
+        sinceFinishedS: elapsedMs / 1000,
       };
-      return (await action.endWell(record, end, this.#cluster)) ?? 'pending';
+      return (await action.successResult(record, actionResult, this.#cluster)) ?? 'pending';
     }
     const { message } = call;
     if (call.state !== 'unknown') {
       // A destroy can fail after everything was removed, so the guest decides.
       const live = await this.#readGuest();
-      const kind: Evidence['kind'] =
+      const kind: FailureEvidence['kind'] =
         call.state === 'failed' ? 'task_failed' : call.state === 'abandoned' ? 'task_lost' : 'no_task';
       if (live !== 'unreadable') return action.failureResult(record, live, { kind, message }, this.#cluster);
-      if (!isLate) return 'pending';
+      if (!hasTimedOut) return 'pending';
     }
     // The node did not respond, but the rest of the cluster still knows whether the guest exists.
-    const isGone = await isNumberFree(this.#cluster.api, record.vmid).catch(() => null);
+    const isGone = await isVmidFree(this.#cluster.api, record.vmid).catch(() => null);
     if (isGone === null) return 'retry';
     return isGone
       ? action.failureResult(record, null, { kind: 'no_task', message }, this.#cluster)
-      : unknownEnd(record, action, message, approvedActionMessages.guestStillListed());
+      : unknownResult(record, action, message, approvedActionMessages.guestStillListed());
   }
 
   /** Reads the guest; `null` if it no longer exists. */
@@ -173,7 +173,7 @@ export class RequestTask {
   }
 
   /** Stores the result, in the audit log first. If either write fails, recovery repeats both. */
-  async #end({ outcome, message }: ActionEnd): Promise<void> {
+  async #storeResult({ outcome, message }: ActionResult): Promise<void> {
     const { store, clock, journal, logger } = this.#options;
     const record = this.#record;
     const state = outcome === 'done' || outcome === 'done_with_warnings' ? 'succeeded' : 'failed';
@@ -187,12 +187,12 @@ export class RequestTask {
         outcome: { upid: record.upid, outcome, error, note: text },
       });
     const nowMs = clock.now();
-    const ended = await store.change(
+    const finished = await store.change(
       record,
       { state, outcome, error, warning, updated_at_ms: nowMs, lease_owner: null, lease_expires_at_ms: null },
-      byItself(text),
+      systemEntry(text),
     );
-    if (ended === null)
+    if (finished === null)
       logger.error('could not store the result of a request, because another process has taken it over', {
         request: record.id,
       });
@@ -204,13 +204,13 @@ export class RequestTask {
 
   async #change(patch: DeletionPatch): Promise<void> {
     const changed = await this.#options.store.change(this.#record, patch);
-    if (changed === null) throw new RequestTakenOver(this.#record.id);
+    if (changed === null) throw new RequestTakenOverError(this.#record.id);
     this.#record = changed;
   }
 }
 
 /** Thrown when another process holds the request's lease. That process finds the task itself. */
-export class RequestTakenOver extends Error {
+export class RequestTakenOverError extends Error {
   constructor(id: number) {
     super(`request ${id} was taken over by another process`);
     this.name = 'RequestTakenOver';

@@ -4,15 +4,15 @@ import type { IntentActor } from '../intentActor.ts';
 /** Builds the history entries of an approval request. */
 
 /** Returns a history entry without an actor, such as an expiry. */
-export function byItself(note: string | null, auditEntry: string | null = null): DeletionStep {
+export function systemEntry(note: string | null, auditEntry: string | null = null): DeletionStep {
   return { actor: null, key_made_by: null, audit_entry_id: auditEntry, note };
 }
 
 /** Returns a history entry for an actor's action, linked to its audit log entry. */
-export function takenBy(
-  { actor, keyMadeBy }: IntentActor,
+export function actorEntry(
+  { actor, keyIssuer }: IntentActor,
   auditEntry: string,
   note: string | null = null,
 ): DeletionStep {
-  return { actor, key_made_by: keyMadeBy, audit_entry_id: auditEntry, note };
+  return { actor, key_made_by: keyIssuer, audit_entry_id: auditEntry, note };
 }

@@ -1,4 +1,4 @@
-import type { BackupFinding, TakenAlong } from '../../../contract/intent/deletionRequest.ts';
+import type { LatestBackup, SideEffect } from '../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackupJobs, readBackups, readReplications } from '../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../intentCluster.ts';
@@ -8,14 +8,14 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 /** Reads what an approver should know before a deletion: the affected jobs and the latest backup. */
 
 /** Maximum number of storages searched for backups. Each takes one call, and all run concurrently. */
-const maxPlaces = 16;
+const maxStorages = 16;
 
 /**
  * Lists what Proxmox removes with a guest apart from its HA resource: its replication jobs and its membership in
  * backup jobs. With `purge`, a backup job that has only this guest is removed entirely. Returns `null` when the jobs
  * cannot be read.
  */
-export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<TakenAlong[] | null> {
+export async function readDeletionSideEffects(api: ClusterApi, vmid: number): Promise<SideEffect[] | null> {
   try {
     const [replication, backup] = await Promise.all([
       api.get('/cluster/replication'),
@@ -28,13 +28,13 @@ export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<Tak
       ...replications
         .filter(({ guest }) => guest === vmid)
         .map(
-          ({ id, target }): TakenAlong => ({
+          ({ id, target }): SideEffect => ({
             subject: 'replication',
             id,
             message: approvalRequestMessages.replicationJobRemoved({ id, target: String(target) }),
           }),
         ),
-      ...backupJobs.flatMap(({ id, vmid: members }): TakenAlong[] => {
+      ...backupJobs.flatMap(({ id, vmid: members }): SideEffect[] => {
         const guests = (members ?? '').split(/[,;\s]+/).filter((part) => part !== '');
         if (!guests.includes(String(vmid))) return [];
         return [
@@ -64,14 +64,14 @@ export async function readLastBackup(
   api: ClusterApi,
   vmid: number,
   { storages, nodes }: Pick<ClusterFacts, 'storages' | 'nodes'>,
-): Promise<BackupFinding> {
+): Promise<LatestBackup> {
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
-  const places = new Map(
+  const backupStorages = new Map(
     storages
       .filter(({ content, available, node }) => content.includes('backup') && available && online.has(node))
-      .map((one) => [one.shared ? one.storage : `${one.node}/${one.storage}`, one]),
+      .map((candidate) => [candidate.shared ? candidate.storage : `${candidate.node}/${candidate.storage}`, candidate]),
   );
-  const searched = [...places.values()].slice(0, maxPlaces);
+  const searched = [...backupStorages.values()].slice(0, maxStorages);
   const found = await Promise.all(
     searched.map(async ({ node, storage }) => {
       const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=backup&vmid=${vmid}`;
@@ -85,9 +85,9 @@ export async function readLastBackup(
     }),
   );
   const [newest = null] = found.flatMap((rows) => rows ?? []).sort((a, b) => b.at - a.at);
-  const isWhole = found.every((rows) => rows !== null) && searched.length === places.size;
+  const isComplete = found.every((rows) => rows !== null) && searched.length === backupStorages.size;
   return {
-    state: newest !== null ? 'found' : isWhole ? 'none_visible' : 'unknown',
+    state: newest !== null ? 'found' : isComplete ? 'none_visible' : 'unknown',
     at: newest?.at ?? null,
     storage: newest?.storage ?? null,
   };

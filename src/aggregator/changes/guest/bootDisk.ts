@@ -1,8 +1,8 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import { gibOfMb } from '../netBoxWish.ts';
+import { mbToGib } from '../netBoxWish.ts';
 import { isDiskKey } from './deviceRules.ts';
-import { gib } from './devices.ts';
+import { parseGib } from './devices.ts';
 
 /** Determines which disk a size without a disk name applies to. */
 
@@ -13,7 +13,7 @@ import { gib } from './devices.ts';
  *
  * @param live the configuration of the guest, or of the template that it is cloned from
  */
-export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, string>>): ReadDiff | null {
+export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, string>>): ParsedDiff | null {
   const { disk_gb: desired, disk_total_mb: totalMb, ...payload } = diff.payload;
   if ((desired ?? totalMb) === undefined || payload.disks !== undefined) return diff;
   const disks = Object.keys(live).filter(
@@ -21,30 +21,30 @@ export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, strin
       isDiskKey(diff.kind, key) && /^(scsi|virtio|ide|sata|rootfs|mp)/.test(key) && !isDrive(live[key] ?? ''),
   );
   const sizes = disks.map(
-    (name) => gib(parsePropertyString(live[name] ?? '').pairs.get('size')) ?? Number.NaN,
+    (name) => parseGib(parsePropertyString(live[name] ?? '').pairs.get('size')) ?? Number.NaN,
   );
   const totalGib = sizes.reduce((sum, size) => sum + size, 0);
   // An MB may be 1/1000 or 1/1024 of a GiB, NetBox rounds small disks up, and other tools count the 528 KiB of an EFI
   // disk as MiB. No real resize is smaller than these errors combined.
-  const isSum = (megabytes: number, offMb: number): boolean =>
-    [1000, 1024].some((factor) => Math.abs(megabytes - totalGib * factor) <= offMb);
+  const matchesTotal = (megabytes: number, toleranceMb: number): boolean =>
+    [1000, 1024].some((factor) => Math.abs(megabytes - totalGib * factor) <= toleranceMb);
   const only = disks.length === 1 ? disks[0] : undefined;
   if (totalMb !== undefined) {
-    if (isSum(totalMb, 600)) return { ...diff, payload };
-    return only === undefined ? null : sized(diff, payload, only, gibOfMb(totalMb));
+    if (matchesTotal(totalMb, 600)) return { ...diff, payload };
+    return only === undefined ? null : withDiskSize(diff, payload, only, mbToGib(totalMb));
   }
   // In an update, `disk_gb` may be the total in MB from NetBox. For a clone, 2048 means 2 TiB, not the template's 2
   // GiB.
-  if (desired === undefined || (diff.op === 'update' && isSum(desired, 1))) return { ...diff, payload };
-  if (diff.kind === 'lxc') return sized(diff, payload, 'rootfs', desired);
+  if (desired === undefined || (diff.op === 'update' && matchesTotal(desired, 1))) return { ...diff, payload };
+  if (diff.kind === 'lxc') return withDiskSize(diff, payload, 'rootfs', desired);
   const order = parsePropertyString(live.boot ?? '')
     .pairs.get('order')
     ?.split(';') ?? [live.bootdisk ?? ''];
   const key = order.find((name) => disks.includes(name)) ?? only;
-  return key === undefined ? null : sized(diff, payload, key, desired);
+  return key === undefined ? null : withDiskSize(diff, payload, key, desired);
 }
 
-function sized(diff: ReadDiff, payload: ReadDiff['payload'], key: string, sizeGib: number): ReadDiff {
+function withDiskSize(diff: ParsedDiff, payload: ParsedDiff['payload'], key: string, sizeGib: number): ParsedDiff {
   return { ...diff, payload: { ...payload, disks: [{ key, size_gib: sizeGib }] } };
 }
 

@@ -62,18 +62,18 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
 }
 
 /** Maximum nesting depth of a cloud-config. Real ones have only a few levels. */
-const deepest = 64;
+const maxDepth = 64;
 
 /** Returns whether the YAML is nested so deeply that parsing it would take seconds. */
 function isTooDeep(text: string): boolean {
   let open = 0;
-  let inLine = 0;
+  let lineDepth = 0;
   for (const token of new Lexer().lex(text)) {
     if (token === '[' || token === '{') open += 1;
     else if (token === ']' || token === '}') open -= 1;
-    else if (open === 0 && (token === '-' || token === '?')) inLine += 1;
-    else if (token.endsWith('\n')) inLine = 0;
-    if (open + inLine > deepest) return true;
+    else if (open === 0 && (token === '-' || token === '?')) lineDepth += 1;
+    else if (token.endsWith('\n')) lineDepth = 0;
+    if (open + lineDepth > maxDepth) return true;
   }
   return false;
 }

@@ -8,27 +8,27 @@ import { nicModels } from './mergeDevice.ts';
  */
 
 /** The valid values of an option. */
-export interface OptionForm {
-  readonly takes: (value: string) => boolean;
+export interface OptionFormat {
+  readonly accepts: (value: string) => boolean;
   /** Describes the valid values, such as "0 or 1". */
   readonly expected: string;
 }
-type Forms = Readonly<Record<string, OptionForm>>;
+type OptionFormats = Readonly<Record<string, OptionFormat>>;
 
-const pattern = (form: RegExp, expected: string): OptionForm => ({
-  takes: (value) => form.test(value),
+const pattern = (format: RegExp, expected: string): OptionFormat => ({
+  accepts: (value) => format.test(value),
   expected,
 });
-const oneOf = (...list: readonly string[]): OptionForm => ({
-  takes: (value) => list.includes(value),
+const oneOf = (...list: readonly string[]): OptionFormat => ({
+  accepts: (value) => list.includes(value),
   expected: list.length === 1 ? String(list[0]) : deviceOptionMessages.oneOf({ values: list.join(', ') }),
 });
 const flag = pattern(/^(?:[01]|on|off|yes|no|true|false)$/i, deviceOptionMessages.flag());
-const numeric = (form: RegExp, expected: string, min = -Infinity, max = Infinity): OptionForm => ({
-  takes: (value) => form.test(value) && Number(value) >= min && Number(value) <= max,
+const numeric = (format: RegExp, expected: string, min = -Infinity, max = Infinity): OptionFormat => ({
+  accepts: (value) => format.test(value) && Number(value) >= min && Number(value) <= max,
   expected,
 });
-const whole = (min?: number, max?: number): OptionForm =>
+const integer = (min?: number, max?: number): OptionFormat =>
   numeric(
     /^-?\d{1,15}$/,
     min === undefined
@@ -39,31 +39,31 @@ const whole = (min?: number, max?: number): OptionForm =>
     min,
     max,
   );
-const decimal = (min?: number): OptionForm =>
+const decimal = (min?: number): OptionFormat =>
   numeric(
     /^-?\d{1,15}(?:\.\d{1,15})?$/,
     min === undefined ? deviceOptionMessages.number() : deviceOptionMessages.numberFrom({ min }),
     min,
   );
 /** For options that are validated elsewhere, with more context. */
-const any: OptionForm = { takes: () => true, expected: '' };
+const unchecked: OptionFormat = { accepts: () => true, expected: '' };
 
-const throttle: Forms = Object.fromEntries(
-  ['', '_rd', '_wr'].flatMap((way): [string, OptionForm][] => [
-    [`bps${way}`, whole()],
-    [`iops${way}`, whole()],
-    [`mbps${way}`, decimal()],
-    [`iops${way}_max`, whole()],
-    [`mbps${way}_max`, decimal()],
-    [`bps${way}_max_length`, whole(1)],
-    [`iops${way}_max_length`, whole(1)],
+const throttle: OptionFormats = Object.fromEntries(
+  ['', '_rd', '_wr'].flatMap((direction): [string, OptionFormat][] => [
+    [`bps${direction}`, integer()],
+    [`iops${direction}`, integer()],
+    [`mbps${direction}`, decimal()],
+    [`iops${direction}_max`, integer()],
+    [`mbps${direction}_max`, decimal()],
+    [`bps${direction}_max_length`, integer(1)],
+    [`iops${direction}_max_length`, integer(1)],
   ]),
 );
 
-const volume: Forms = {
-  file: any,
-  volume: any,
-  size: any,
+const volume: OptionFormats = {
+  file: unchecked,
+  volume: unchecked,
+  size: unchecked,
   format: oneOf('raw', 'qcow2', 'vmdk', 'qcow', 'qed', 'cloop'),
 };
 
@@ -71,7 +71,7 @@ const volume: Forms = {
  * Proxmox's other drive options are deliberately unsupported. They read other volumes (`import-from`), discard the
  * guest's writes (`snapshot`) or pass through to hardware (`scsiblock`).
  */
-const drive: Forms = {
+const drive: OptionFormats = {
   ...volume,
   aio: oneOf('native', 'threads', 'io_uring'),
   backup: flag,
@@ -88,12 +88,12 @@ const drive: Forms = {
 };
 const ssd = { ssd: flag };
 const wwn = { wwn: pattern(/^0x[0-9a-fA-F]{16}$/, deviceOptionMessages.wwn()) };
-const fast = { iothread: flag, ro: flag };
+const ioOptions = { iothread: flag, ro: flag };
 
 const mountPath = pattern(/^(?!\.\.\/)(?!.*\/\.\.?(?:\/|$))./, deviceOptionMessages.mountPath());
-const rootfs: Forms = {
-  volume: any,
-  size: any,
+const rootfs: OptionFormats = {
+  volume: unchecked,
+  size: unchecked,
   acl: flag,
   mountoptions: pattern(
     /^(?:discard|lazytime|noatime|nodev|noexec|nosuid)(?:;(?:discard|lazytime|noatime|nodev|noexec|nosuid))*$/,
@@ -107,19 +107,19 @@ const rootfs: Forms = {
 
 const mac = pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMessages.macAddress());
 const bridge = pattern(/^[-.\w]+$/, deviceOptionMessages.bridge());
-const tag = whole(1, 4094);
+const tag = integer(1, 4094);
 
-const byBus: Readonly<Record<string, Forms>> = {
+const byBus: Readonly<Record<string, OptionFormats>> = {
   scsi: {
     ...drive,
-    ...fast,
+    ...ioOptions,
     ...ssd,
     ...wwn,
     product: pattern(/^[\w -]{1,16}$/, deviceOptionMessages.alphanumeric({ max: 16 })),
-    queues: whole(2),
+    queues: integer(2),
     vendor: pattern(/^[\w -]{1,8}$/, deviceOptionMessages.alphanumeric({ max: 8 })),
   },
-  virtio: { ...drive, ...fast },
+  virtio: { ...drive, ...ioOptions },
   sata: { ...drive, ...ssd, ...wwn },
   ide: { ...drive, ...ssd, ...wwn },
   efidisk: {
@@ -133,7 +133,7 @@ const byBus: Readonly<Record<string, Forms>> = {
   mp: { ...rootfs, backup: flag, mp: mountPath },
 };
 
-const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
+const nicOptions: Readonly<Record<'qemu' | 'lxc', OptionFormats>> = {
   qemu: {
     model: oneOf(...nicModels),
     ...Object.fromEntries(nicModels.map((model) => [model, mac])),
@@ -143,10 +143,10 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
     link_down: flag,
     // The VM does not start with an MTU below the IPv4 minimum. 1 means the bridge's MTU.
     mtu: {
-      takes: (value) => value === '1' || whole(576, 65_520).takes(value),
+      accepts: (value) => value === '1' || integer(576, 65_520).accepts(value),
       expected: deviceOptionMessages.vmMtu(),
     },
-    queues: whole(0, 64),
+    queues: integer(0, 64),
     rate: decimal(0),
     tag,
     trunks: pattern(/^\d+(?:-\d+)?(?:;\d+(?:-\d+)?)*$/, deviceOptionMessages.list({ example: '2;10-20' })),
@@ -157,14 +157,14 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
     bridge,
     firewall: flag,
     // Addresses and gateways are validated together.
-    gw: any,
-    gw6: any,
-    ip: any,
-    ip6: any,
+    gw: unchecked,
+    gw6: unchecked,
+    ip: unchecked,
+    ip6: unchecked,
     'host-managed': flag,
     hwaddr: mac,
     link_down: flag,
-    mtu: whole(64, 65_535),
+    mtu: integer(64, 65_535),
     rate: decimal(),
     tag,
     trunks: pattern(/^\d+(?:;\d+)*$/, deviceOptionMessages.list({ example: '2;10' })),
@@ -173,7 +173,7 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
 };
 
 /** Returns the valid options of a device such as `scsi0` or `net0`. */
-export function optionForms(kind: 'qemu' | 'lxc', key: string): Forms {
-  const stem = key.replace(/\d+$/, '');
-  return stem === 'net' ? cards[kind] : (byBus[stem] ?? {});
+export function optionFormats(kind: 'qemu' | 'lxc', key: string): OptionFormats {
+  const bus = key.replace(/\d+$/, '');
+  return bus === 'net' ? nicOptions[kind] : (byBus[bus] ?? {});
 }

@@ -1,6 +1,6 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { optionForms } from './deviceOptions.ts';
+import { optionFormats } from './deviceOptions.ts';
 import type { DesiredDevice } from './devices.ts';
 import { desiredDisks, desiredNics, desiredRoot } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
@@ -41,7 +41,7 @@ function isNumbered(counts: Readonly<Record<string, number>>, key: string): bool
  * the resolved key is checked, whichever field it came from. Otherwise, a payload could set any parameter, including
  * `delete`.
  */
-export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>): PlanFinding[] {
+export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>): PlanFinding[] {
   const findings: PlanFinding[] = [];
   const blocked = (code: string, message: string, field: string): void => {
     findings.push({ code, verdict: 'blocked', message, field });
@@ -50,60 +50,60 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
   const validate = ({ key, value, ignored }: DesiredDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
-      blocked('device_not_offered', invalidKeyMessage(kind, field, shown(key)), field);
+      blocked('device_not_offered', invalidKeyMessage(kind, field, truncated(key)), field);
       return;
     }
     if (seen.has(key)) blocked('device_twice', guestSettingMessages.duplicate({ key }), field);
     seen.add(key);
-    const forms = optionForms(kind, key);
+    const formats = optionFormats(kind, key);
     for (const name of ignored)
-      blocked('field_not_applied', guestSettingMessages.optionIgnored({ key, option: shown(name) }), field);
+      blocked('field_not_applied', guestSettingMessages.optionIgnored({ key, option: truncated(name) }), field);
     const given = new Set<string>();
     for (const [index, part] of value.split(',').entries()) {
       const equals = part.indexOf('=');
       const name = equals > 0 ? part.slice(0, equals) : part;
-      const form = Object.hasOwn(forms, name) ? forms[name] : undefined;
+      const format = Object.hasOwn(formats, name) ? formats[name] : undefined;
       if (equals <= 0) {
         // Only the first part may be unnamed: the volume of a disk, or the model of a VM's network interface.
         if (index === 0 && kind === 'qemu' && field === 'nics' && part !== '' && !nicModels.includes(part))
           blocked(
             'device_option_unknown',
-            guestSettingMessages.unknownModel({ key, model: shown(part), models: nicModels.join(', ') }),
+            guestSettingMessages.unknownModel({ key, model: truncated(part), models: nicModels.join(', ') }),
             field,
           );
         else if ((index > 0 || (kind === 'lxc' && field === 'nics')) && value !== '')
           blocked(
             'device_option_unknown',
-            guestSettingMessages.notAnOption({ key, text: shown(part) }),
+            guestSettingMessages.notAnOption({ key, text: truncated(part) }),
             field,
           );
-      } else if (form === undefined)
+      } else if (format === undefined)
         blocked(
           'device_option_unknown',
-          guestSettingMessages.unknownOption({ key, option: shown(name) }),
+          guestSettingMessages.unknownOption({ key, option: truncated(name) }),
           field,
         );
       else if (equals === part.length - 1)
         blocked('device_option_invalid', guestSettingMessages.emptyOption({ key, option: name }), field);
-      else if (!form.takes(part.slice(equals + 1)))
+      else if (!format.accepts(part.slice(equals + 1)))
         blocked(
           'device_option_invalid',
           guestSettingMessages.invalidOption({
             key,
-            text: shown(part),
+            text: truncated(part),
             option: name,
-            expected: form.expected,
+            expected: format.expected,
           }),
           field,
         );
-      for (const meant of meantBy(name, equals > 0, field)) {
-        if (given.has(meant))
+      for (const option of optionsSetBy(name, equals > 0, field)) {
+        if (given.has(option))
           blocked(
             'device_option_unknown',
-            guestSettingMessages.duplicateOption({ key, option: meant }),
+            guestSettingMessages.duplicateOption({ key, option }),
             field,
           );
-        given.add(meant);
+        given.add(option);
       }
     }
   };
@@ -115,7 +115,7 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
 }
 
 /** Returns the options that one part of a value sets. For example, `virtio=MAC` sets the model and the address. */
-function meantBy(name: string, isNamed: boolean, field: 'disks' | 'nics'): readonly string[] {
+function optionsSetBy(name: string, isNamed: boolean, field: 'disks' | 'nics'): readonly string[] {
   if (field === 'disks') return [!isNamed || name === 'file' ? 'volume' : name];
   if (!nicModels.includes(name)) return [name];
   return isNamed ? ['model', 'macaddr'] : ['model'];
@@ -129,6 +129,6 @@ function invalidKeyMessage(kind: Kind, field: 'disks' | 'nics', key: string): st
 }
 
 /** Truncates user input for use in a message. */
-function shown(text: string): string {
+function truncated(text: string): string {
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;
 }

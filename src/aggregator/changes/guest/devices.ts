@@ -36,7 +36,7 @@ export interface DesiredDevice {
 }
 
 /** Fields that identify a device or give its value or volume, as opposed to its options. */
-const naming = new Set(['key', 'name', 'slot', 'value', 'config', 'storage', 'size', 'size_gib']);
+const reservedFields = new Set(['key', 'name', 'slot', 'value', 'config', 'storage', 'size', 'size_gib']);
 
 /**
  * Resolves the devices of a payload. An entry with `storage` and `size` becomes `storage:GiB`, Proxmox's syntax for a
@@ -52,31 +52,31 @@ export function desiredDevices(
 ): DesiredDevice[] {
   return entries.map((entry, index) => {
     const key = text(entry.key) ?? text(entry.slot) ?? deviceName(text(entry.name)) ?? `${prefix}${index}`;
-    const ready = text(entry.value) ?? text(entry.config);
+    const explicitValue = text(entry.value) ?? text(entry.config);
     const isNamed =
       deviceName(text(entry.name)) !== null && entry.key === undefined && entry.slot === undefined;
     const isOption = (name: string): boolean =>
-      !naming.has(name) || (name === 'name' && !isNamed && prefix === 'net');
+      !reservedFields.has(name) || (name === 'name' && !isNamed && prefix === 'net');
     const pairs = Object.entries(entry)
       .filter(([name]) => isOption(name))
       .map(([name, value]) => `${name}=${typeof value === 'boolean' ? Number(value) : String(value)}`);
     const names = Object.keys(entry);
     // The fields that identify the device. Only the first one is used.
-    const settling = names.filter(
+    const identifyingFields = names.filter(
       (name) => name === 'key' || name === 'slot' || (name === 'name' && !isOption(name)),
     );
-    if (ready !== null || prefix === 'net') {
-      const used = ready === null ? null : text(entry.value) === null ? 'config' : 'value';
-      const value = ready ?? pairs.join(',');
+    if (explicitValue !== null || prefix === 'net') {
+      const used = explicitValue === null ? null : text(entry.value) === null ? 'config' : 'value';
+      const value = explicitValue ?? pairs.join(',');
       return {
         key,
         value,
         source: prefix === 'net' ? null : sourceOf(value),
         options: value,
         ignored: [
-          ...settling.slice(1),
+          ...identifyingFields.slice(1),
           ...names.filter(
-            (name) => !settling.includes(name) && name !== used && (ready !== null || !isOption(name)),
+            (name) => !identifyingFields.includes(name) && name !== used && (explicitValue !== null || !isOption(name)),
           ),
         ],
       };
@@ -93,20 +93,20 @@ export function desiredDevices(
         source: given,
         options,
         ignored: [
-          ...settling.slice(1),
+          ...identifyingFields.slice(1),
           ...names.filter((name) => /^(storage|size|size_gib|value|config)$/.test(name)),
         ],
       };
-    const place = storage ?? defaultStorage;
-    const sizeGib = gib(size);
-    const head = `${place ?? ''}:${sizeGib ?? 0}`;
+    const targetStorage = storage ?? defaultStorage;
+    const sizeGib = parseGib(size);
+    const head = `${targetStorage ?? ''}:${sizeGib ?? 0}`;
     return {
       key,
       value: pairs.length === 0 ? head : `${head},${options}`,
-      source: { kind: 'new', storage: place, isDefault: storage === null, sizeGib },
+      source: { kind: 'new', storage: targetStorage, isDefault: storage === null, sizeGib },
       options,
       ignored: [
-        ...settling.slice(1),
+        ...identifyingFields.slice(1),
         ...names.filter((name) => name === 'value' || name === 'config'),
         ...(entry.size_gib !== undefined && entry.size !== undefined ? ['size'] : []),
       ],
@@ -123,7 +123,7 @@ export function sourceOf(value: string): VolumeSource | null {
   const [, storage, rest] = /^([A-Za-z0-9][A-Za-z0-9._-]*):(\S+)$/.exec(volid) ?? [];
   if (storage === undefined || rest === undefined) return { kind: 'existing', volid };
   if (rest === 'cloudinit') return { kind: 'cloudinit', storage };
-  if (/^\d+(\.\d+)?$/.test(rest)) return { kind: 'new', storage, isDefault: false, sizeGib: gib(rest) };
+  if (/^\d+(\.\d+)?$/.test(rest)) return { kind: 'new', storage, isDefault: false, sizeGib: parseGib(rest) };
   return rest.startsWith('iso/') && pairs.get('media') === 'cdrom'
     ? { kind: 'image', volid }
     : { kind: 'existing', volid };
@@ -138,7 +138,7 @@ function deviceName(name: string | null): string | null {
 }
 
 /** Parses a size such as `32`, `"32"`, `"32G"` or `"1T"` to GiB. */
-export function gib(value: unknown): number | null {
+export function parseGib(value: unknown): number | null {
   if (typeof value === 'number') return Number.isFinite(value) && value > 0 ? value : null;
   const match = /^(\d+(?:\.\d+)?)\s*([KMGT]?)(?:i?B)?$/i.exec(typeof value === 'string' ? value : '');
   if (match === null) return null;

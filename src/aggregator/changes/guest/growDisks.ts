@@ -7,12 +7,12 @@ import type { PreparedCall } from './preparedChange.ts';
  *
  * @param config the guest's configuration, if it already exists
  */
-export function growCalls(
+export function resizeCalls(
   { node, kind, vmid }: { readonly node: string; readonly kind: 'qemu' | 'lxc'; readonly vmid: number },
-  grown: ReadonlyMap<string, number>,
+  resized: ReadonlyMap<string, number>,
   config: Readonly<Record<string, string>> = {},
 ): PreparedCall[] {
-  return [...grown].map(([disk, sizeGib]) => ({
+  return [...resized].map(([disk, sizeGib]) => ({
     method: 'PUT',
     path: `${guestPath(node, kind, vmid)}/resize`,
     // Fractional sizes are sent in MiB.

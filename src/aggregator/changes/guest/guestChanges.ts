@@ -1,14 +1,14 @@
 import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../base/freeText.ts';
 import { redactText } from '../../../base/redact.ts';
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { settingParams, desiredDisks, desiredName, desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
-import { changingOptions, planDiskChange } from './liveDisk.ts';
+import { changeableOptions, planDiskChange } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
-import { onceFindings } from './onlyOnce.ts';
-import { tagsIn, withPendingTagOf } from './tags.ts';
+import { duplicateDeviceFindings } from './onlyOnce.ts';
+import { parseTags, withPendingTagOf } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
 
@@ -18,7 +18,7 @@ export interface GuestChanges {
   /** Parameters of the configuration PUT, without digest. */
   readonly params: PveParams;
   /** Disks to enlarge, with their new size in GiB. */
-  readonly grown: ReadonlyMap<string, number>;
+  readonly resized: ReadonlyMap<string, number>;
   /** Settings to remove. */
   readonly cleared: readonly string[];
   /** Requested changes that a configuration update cannot make. */
@@ -30,7 +30,7 @@ export interface GuestChanges {
  * value, tags as sets, and devices by the options that the payload specifies.
  */
 export function guestChanges(
-  diff: Pick<ReadDiff, 'kind' | 'payload'>,
+  diff: Pick<ParsedDiff, 'kind' | 'payload'>,
   live: Readonly<Record<string, string>>,
 ): GuestChanges {
   const { kind, payload } = diff;
@@ -38,11 +38,11 @@ export function guestChanges(
   const findings: PlanFinding[] = [];
   const params: Record<string, string | number> = {};
   const cleared: string[] = [];
-  const grown = new Map<string, number>();
+  const resized = new Map<string, number>();
   const set = (key: string, value: string | number): void => {
     const before = live[key] ?? null;
     if (isEqual(key, before ?? defaults[kind][key] ?? null, String(value))) return;
-    changes.push({ key, before: readable(key, before), after: readable(key, String(value)) });
+    changes.push({ key, before: displayValue(key, before), after: displayValue(key, String(value)) });
     if (value === '') cleared.push(key);
     else params[key] = value;
   };
@@ -65,24 +65,24 @@ export function guestChanges(
     const before = live[disk.key];
     if (before === undefined) set(disk.key, disk.value);
     else {
-      const { findings: faults, growsToGib } = planDiskChange(disk, before);
-      findings.push(...faults);
-      const changed = mergeDisk(before, changingOptions(disk.options));
-      if (growsToGib === null) set(disk.key, changed);
+      const { findings: diskFindings, newSizeGib } = planDiskChange(disk, before);
+      findings.push(...diskFindings);
+      const changed = mergeDisk(before, changeableOptions(disk.options));
+      if (newSizeGib === null) set(disk.key, changed);
       else {
-        grown.set(disk.key, growsToGib);
-        const after = readable(disk.key, mergeDisk(changed, `size=${growsToGib}G`));
-        changes.push({ key: disk.key, before: readable(disk.key, before), after });
+        resized.set(disk.key, newSizeGib);
+        const after = displayValue(disk.key, mergeDisk(changed, `size=${newSizeGib}G`));
+        changes.push({ key: disk.key, before: displayValue(disk.key, before), after });
         if (changed !== before) params[disk.key] = changed;
       }
     }
   }
-  findings.push(...onceFindings(kind, { ...live, ...params }));
-  return { changes, findings, params, grown, cleared };
+  findings.push(...duplicateDeviceFindings(kind, { ...live, ...params }));
+  return { changes, findings, params, resized, cleared };
 }
 
 /** Proxmox's defaults for unset settings. A container without `cores` can use all cores of its node. */
-const defaults: Readonly<Record<ReadDiff['kind'], Readonly<Record<string, string>>>> = {
+const defaults: Readonly<Record<ParsedDiff['kind'], Readonly<Record<string, string>>>> = {
   qemu: { cores: '1', memory: '512', onboot: '0' },
   lxc: { memory: '512', swap: '512', onboot: '0' },
 };
@@ -106,14 +106,14 @@ function isEqual(key: string, before: string | null, after: string): boolean {
 }
 
 function tagSet(text: string): string {
-  return [...new Set(tagsIn(text.toLowerCase()))].sort().join(';');
+  return [...new Set(parseTags(text.toLowerCase()))].sort().join(';');
 }
 
 /** Matches snippet references, which contain no secrets, unlike inline user data. */
 const snippets = /^(\w+=)?[\w.-]+:snippets\/[^\s,]+(,\w+=[\w.-]+:snippets\/[^\s,]+)*$/;
 
 /** Formats a setting for display, with secrets removed. */
-export function readable(key: string, value: string | null): string | null {
+export function displayValue(key: string, value: string | null): string | null {
   if (value === null || value === '') return null;
   if (key === 'cipassword' || key === 'password') return guestSettingMessages.hiddenPassword();
   if (key === 'cicustom' && !snippets.test(value)) return guestSettingMessages.hiddenUserData();

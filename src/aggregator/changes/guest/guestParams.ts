@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams } from './cloudInit.ts';
@@ -34,7 +34,7 @@ export function desiredName({
   kind,
   payload,
 }: {
-  readonly kind: ReadDiff['kind'];
+  readonly kind: ParsedDiff['kind'];
   readonly payload: GuestPayload;
 }): string | null {
   return (kind === 'lxc' ? (payload.hostname ?? payload.name) : (payload.name ?? payload.hostname)) ?? null;
@@ -73,7 +73,7 @@ export function createQemuParams(payload: GuestPayload): PveParams {
  * Returns the parameters of `POST /nodes/{node}/lxc`. Containers are unprivileged by default, as in the Proxmox web
  * UI.
  */
-export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams {
+export function createLxcParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PveParams {
   const { payload } = diff;
   const params: Record<string, string | number> = {
     vmid: payload.vmid,
@@ -94,7 +94,7 @@ export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PvePa
 }
 
 /** Returns the parameters of `POST …/{template}/clone`. */
-export function cloneParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams {
+export function cloneParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PveParams {
   const { kind, payload } = diff;
   const params: Record<string, string | number> = { newid: payload.vmid, target: payload.node };
   const name = desiredName(diff);
@@ -107,12 +107,12 @@ export function cloneParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams
 }
 
 /** Adds the name that Proxmox requires for a container's interface. As in its web UI, `net0` defaults to `eth0`. */
-function withName(key: string, card: string): string {
-  return /(?:^|,)name=/.test(card) ? card : `name=${key.replace('net', 'eth')},${card}`;
+function withName(key: string, nic: string): string {
+  return /(?:^|,)name=/.test(nic) ? nic : `name=${key.replace('net', 'eth')},${nic}`;
 }
 
 /** Adds the model that Proxmox requires for a VM's interface. As in its web UI, the default is `virtio`. */
-function withModel(card: string): string {
-  const names = card.split(',').map((part) => part.split('=', 1)[0] ?? '');
-  return names.some((name) => name === 'model' || nicModels.includes(name)) ? card : `virtio,${card}`;
+function withModel(nic: string): string {
+  const names = nic.split(',').map((part) => part.split('=', 1)[0] ?? '');
+  return names.some((name) => name === 'model' || nicModels.includes(name)) ? nic : `virtio,${nic}`;
 }

@@ -1,6 +1,6 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import { gib, sourceOf, type DesiredDevice } from './devices.ts';
+import { parseGib, sourceOf, type DesiredDevice } from './devices.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 
 /** Checks requested changes to an existing disk. */
@@ -9,7 +9,7 @@ import { guestSettingMessages } from './guestSettingMessages.ts';
 export interface DiskChangePlan {
   readonly findings: readonly PlanFinding[];
   /** The new size in GiB; `null` when the size is unchanged. */
-  readonly growsToGib: number | null;
+  readonly newSizeGib: number | null;
 }
 
 /**
@@ -20,9 +20,9 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
   const { head, pairs } = parsePropertyString(live);
   const finding = (code: string, message: string): DiskChangePlan => ({
     findings: [{ code, verdict: 'blocked', message, field: 'disks' }],
-    growsToGib: null,
+    newSizeGib: null,
   });
-  const unchanged: DiskChangePlan = { findings: [], growsToGib: null };
+  const unchanged: DiskChangePlan = { findings: [], newSizeGib: null };
   const notReplaced = (target: string): DiskChangePlan =>
     finding(
       'disk_move_not_offered',
@@ -32,18 +32,18 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
         target,
       }),
     );
-  const sized = parsePropertyString(disk.options).pairs.get('size');
-  if (sized !== undefined && sized !== pairs.get('size'))
+  const sizeOption = parsePropertyString(disk.options).pairs.get('size');
+  if (sizeOption !== undefined && sizeOption !== pairs.get('size'))
     return finding(
       'disk_size_misplaced',
-      guestSettingMessages.sizeAmongOptions({ disk: disk.key, size: sized }),
+      guestSettingMessages.sizeAmongOptions({ disk: disk.key, size: sizeOption }),
     );
   const format = parsePropertyString(disk.options).pairs.get('format');
-  const formatNow = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';
-  if (format !== undefined && format !== formatNow)
+  const currentFormat = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';
+  if (format !== undefined && format !== currentFormat)
     return finding(
       'disk_format_fixed',
-      guestSettingMessages.formatFixed({ disk: disk.key, format: formatNow }),
+      guestSettingMessages.formatFixed({ disk: disk.key, format: currentFormat }),
     );
   const { source } = disk;
   if (source === null) return unchanged;
@@ -59,16 +59,16 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
             target: source.storage,
           }),
         );
-      const size = gib(pairs.get('size'));
+      const size = parseGib(pairs.get('size'));
       if (source.sizeGib === null || source.sizeGib === size) return unchanged;
       if (size === null)
         return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
       if (isFixed(disk.key, live))
         return finding('disk_size_fixed', guestSettingMessages.sizeFixed({ disk: disk.key }));
-      if (formatNow === 'vmdk')
+      if (currentFormat === 'vmdk')
         return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
       return source.sizeGib > size
-        ? { findings: [], growsToGib: source.sizeGib }
+        ? { findings: [], newSizeGib: source.sizeGib }
         : finding('disk_cannot_shrink', guestSettingMessages.cannotShrink({ disk: disk.key, size }));
     }
     case 'cloudinit':
@@ -87,7 +87,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
  * Returns the options that can change an existing disk. The volume cannot change, and the format is implied by the
  * volume's name.
  */
-export function changingOptions(options: string): string {
+export function changeableOptions(options: string): string {
   return options
     .split(',')
     .filter((part) => !/^(?:format|file|volume)=/.test(part))

@@ -25,11 +25,11 @@ export const nicModels: readonly string[] = [
 ];
 
 /** Normalizes a VM's interface to explicit `model` and `macaddr` options, so that equivalent notations compare equal. */
-export function withModel(card: PropertyString): PropertyString {
-  const pairs = new Map(card.pairs);
+export function withModel(nic: PropertyString): PropertyString {
+  const pairs = new Map(nic.pairs);
   for (const model of nicModels) {
     const mac = pairs.get(model);
-    if (mac === undefined && card.head !== model) continue;
+    if (mac === undefined && nic.head !== model) continue;
     pairs.delete(model);
     pairs.set('model', model);
     if (mac !== undefined) pairs.set('macaddr', mac.toUpperCase());
@@ -37,7 +37,7 @@ export function withModel(card: PropertyString): PropertyString {
   }
   const mac = pairs.get('macaddr') ?? pairs.get('hwaddr');
   if (mac !== undefined) pairs.set(pairs.has('hwaddr') ? 'hwaddr' : 'macaddr', mac.toUpperCase());
-  return { head: card.head, pairs };
+  return { head: nic.head, pairs };
 }
 
 /**
@@ -45,15 +45,15 @@ export function withModel(card: PropertyString): PropertyString {
  * `live` unchanged when nothing differs.
  */
 export function mergeNic(live: string, desired: string): string {
-  const now = withModel(parsePropertyString(live));
+  const actual = withModel(parsePropertyString(live));
   const desiredOptions = withModel(parsePropertyString(desired));
-  if (!differs(now, desiredOptions)) return live;
-  const { model, macaddr, ...others } = Object.fromEntries([...now.pairs, ...desiredOptions.pairs]);
+  if (!differs(actual, desiredOptions)) return live;
+  const { model, macaddr, ...others } = Object.fromEntries([...actual.pairs, ...desiredOptions.pairs]);
   // Proxmox writes a VM's interface with `model=MAC` first.
   const first = model === undefined ? {} : macaddr === undefined ? { model } : { [model]: macaddr };
   const last = model === undefined && macaddr !== undefined ? { macaddr } : {};
   return formatPropertyString({
-    head: now.head,
+    head: actual.head,
     pairs: new Map(Object.entries({ ...first, ...others, ...last })),
   });
 }
@@ -61,11 +61,11 @@ export function mergeNic(live: string, desired: string): string {
 /** Merges desired options into a disk, and keeps its volume. */
 export function mergeDisk(live: string, desired: string): string {
   const desiredOptions = parsePropertyString(desired);
-  const now = parsePropertyString(live);
-  if (!differs(now, desiredOptions)) return live;
-  return formatPropertyString({ head: now.head, pairs: new Map([...now.pairs, ...desiredOptions.pairs]) });
+  const actual = parsePropertyString(live);
+  if (!differs(actual, desiredOptions)) return live;
+  return formatPropertyString({ head: actual.head, pairs: new Map([...actual.pairs, ...desiredOptions.pairs]) });
 }
 
-function differs(now: PropertyString, desiredOptions: PropertyString): boolean {
-  return [...desiredOptions.pairs].some(([key, value]) => now.pairs.get(key) !== value);
+function differs(actual: PropertyString, desiredOptions: PropertyString): boolean {
+  return [...desiredOptions.pairs].some(([key, value]) => actual.pairs.get(key) !== value);
 }

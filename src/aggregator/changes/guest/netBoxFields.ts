@@ -1,18 +1,18 @@
 import { redactFreeText } from '../../../base/freeText.ts';
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { isNameOfGuest, defaultGuestName } from '../../../netbox/naming.ts';
 import { notesOf, isPlaceholderDescription } from '../../../netbox/notes.ts';
 import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
-import { tagsIn } from './tags.ts';
+import { parseTags } from './tags.ts';
 
 /** Resolves the NetBox-specific fields of a payload against a guest's configuration. */
 
 /** A diff with its NetBox fields resolved, and findings for those that could not be. */
-export interface GuestTerms {
-  readonly diff: ReadDiff;
+export interface ResolvedDiff {
+  readonly diff: ParsedDiff;
   readonly findings: readonly PlanFinding[];
 }
 
@@ -24,31 +24,31 @@ export interface GuestTerms {
  * @param live the configuration of the guest
  * @param reportedCpus the CPU count that Proxmox reports, which is the node's for a container without a limit
  */
-export function inGuestTerms(
-  diff: ReadDiff,
+export function resolveNetBoxFields(
+  diff: ParsedDiff,
   live: Readonly<Record<string, string>>,
   reportedCpus: number | null,
-): GuestTerms {
-  const { netbox_name: called, cpu_total: cpus, notes_title: title, ...rest } = diff.payload;
+): ResolvedDiff {
+  const { netbox_name: netBoxName, cpu_total: cpus, notes_title: title, ...rest } = diff.payload;
   const { netbox_tags: tags, ...payload } = rest;
   const findings: PlanFinding[] = [];
-  const nameNow = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
-  if (called !== undefined && !isNameOfGuest(called, nameNow)) {
-    if (guestNameSchema.safeParse(called).success) payload.name = called;
+  const currentName = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
+  if (netBoxName !== undefined && !isNameOfGuest(netBoxName, currentName)) {
+    if (guestNameSchema.safeParse(netBoxName).success) payload.name = netBoxName;
     else
       findings.push({
         code: 'name_kept',
         verdict: 'warning',
-        message: guestSettingMessages.nameKept({ vmid: payload.vmid, name: nameNow, netBoxName: called }),
+        message: guestSettingMessages.nameKept({ vmid: payload.vmid, name: currentName, netBoxName }),
         field: 'name',
       });
   }
   const sockets = Number(live.sockets ?? 1);
-  const cpusNow =
+  const currentCpus =
     diff.kind === 'lxc'
       ? Number(live.cores ?? reportedCpus)
       : Number(live.vcpus ?? sockets * Number(live.cores ?? 1));
-  if (cpus !== undefined && cpus !== cpusNow) {
+  if (cpus !== undefined && cpus !== currentCpus) {
     if (cpus % sockets === 0) payload.cores = cpus / sockets;
     else
       findings.push({
@@ -66,8 +66,8 @@ export function inGuestTerms(
     payload.description = [title, ...others].join('\n');
   }
   if (tags !== undefined) {
-    const now = tagsIn((live.tags ?? '').toLowerCase());
-    payload.tags = tags.filter((tag) => !isSyncTag(tag) || now.includes(tag.toLowerCase()));
+    const actual = parseTags((live.tags ?? '').toLowerCase());
+    payload.tags = tags.filter((tag) => !isSyncTag(tag) || actual.includes(tag.toLowerCase()));
   }
   return { diff: { ...diff, payload }, findings };
 }

@@ -1,5 +1,5 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { cloudInitParams } from './cloudInit.ts';
@@ -13,7 +13,7 @@ import { isPublicKey } from './publicKey.ts';
  */
 
 /** Returns findings for the addresses and public keys that Proxmox would reject. */
-export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanFinding[] {
+export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PlanFinding[] {
   const { kind, payload } = diff;
   const findings: PlanFinding[] = [];
   const blocked = (field: string, message: string): void => {
@@ -21,10 +21,10 @@ export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanF
   };
   if (kind === 'qemu' && payload.cloud_init?.network !== undefined) {
     const { ipconfig0 } = cloudInitParams({ network: payload.cloud_init.network });
-    for (const fault of ipconfig0 === undefined
+    for (const problem of ipconfig0 === undefined
       ? []
-      : [...partFaults(ipconfig0), ...addressFaults(ipconfig0)])
-      blocked('cloud_init.network', fault);
+      : [...ipConfigProblems(ipconfig0), ...addressProblems(ipconfig0)])
+      blocked('cloud_init.network', problem);
   }
   if (kind === 'qemu')
     for (const server of payload.cloud_init?.dns_servers ?? []) {
@@ -43,7 +43,7 @@ export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanF
       blocked('cloud_init.ssh_keys', guestSettingMessages.incompletePublicKey({ position: index + 1 }));
   if (kind === 'lxc')
     for (const { key, value } of desiredNics(payload))
-      for (const fault of addressFaults(value)) blocked('nics', `${key}: ${fault}`);
+      for (const problem of addressProblems(value)) blocked('nics', `${key}: ${problem}`);
   return findings;
 }
 
@@ -58,7 +58,7 @@ const addressKeywords: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns messages for the unknown and duplicate parts of an `ipconfig0`. */
-function partFaults(text: string): string[] {
+function ipConfigProblems(text: string): string[] {
   const given = new Set<string>();
   return text.split(',').flatMap((part) => {
     if (part.trim() === '') return [];
@@ -70,37 +70,37 @@ function partFaults(text: string): string[] {
   });
 }
 
-function addressFaults(text: string): string[] {
+function addressProblems(text: string): string[] {
   const { pairs } = parsePropertyString(text);
-  const faults: string[] = [];
-  for (const [name, isRight, example] of [
+  const problems: string[] = [];
+  for (const [name, isValid, example] of [
     ['ip', isIPv4, '10.0.0.5/24'],
     ['ip6', isV6, '2001:db8::5/64'],
   ] as const) {
     const value = pairs.get(name);
     if (value === undefined || addressKeywords[name]?.includes(value) === true) continue;
     const [address = '', prefix, ...rest] = value.split('/');
-    if (isRight(address) && prefix === undefined)
-      faults.push(guestSettingMessages.prefixMissing({ address: value, example }));
-    else if (!isRight(address) || rest.length > 0 || !isPrefix(prefix ?? '', name === 'ip' ? 32 : 128))
-      faults.push(guestSettingMessages.invalidAddress({ address: value, example }));
+    if (isValid(address) && prefix === undefined)
+      problems.push(guestSettingMessages.prefixMissing({ address: value, example }));
+    else if (!isValid(address) || rest.length > 0 || !isPrefix(prefix ?? '', name === 'ip' ? 32 : 128))
+      problems.push(guestSettingMessages.invalidAddress({ address: value, example }));
   }
-  for (const [name, isRight, beside] of [
+  for (const [name, isValid, addressOption] of [
     ['gw', isIPv4, 'ip'],
     ['gw6', isV6, 'ip6'],
   ] as const) {
     const value = pairs.get(name);
     if (value === undefined) continue;
-    if (!isRight(value)) faults.push(guestSettingMessages.invalidGateway({ address: value }));
-    const address = pairs.get(beside);
-    if (address === undefined || addressKeywords[beside]?.includes(address) === true)
-      faults.push(
+    if (!isValid(value)) problems.push(guestSettingMessages.invalidGateway({ address: value }));
+    const address = pairs.get(addressOption);
+    if (address === undefined || addressKeywords[addressOption]?.includes(address) === true)
+      problems.push(
         address === undefined
-          ? guestSettingMessages.gatewayWithoutAddress({ gateway: value, option: beside })
-          : guestSettingMessages.gatewayWithDynamicAddress({ gateway: value, option: beside, address }),
+          ? guestSettingMessages.gatewayWithoutAddress({ gateway: value, option: addressOption })
+          : guestSettingMessages.gatewayWithDynamicAddress({ gateway: value, option: addressOption, address }),
       );
   }
-  return faults;
+  return problems;
 }
 
 /** Returns whether the text is an IP address without a zone ID, which Node.js would accept. */

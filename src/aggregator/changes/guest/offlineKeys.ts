@@ -8,23 +8,23 @@ const offline = {
 } as const;
 
 /** Disks that can be hot-plugged. */
-const plugged = { qemu: /^(?:scsi|virtio)\d+$/, lxc: /^mp\d+$/ } as const;
+const hotpluggable = { qemu: /^(?:scsi|virtio)\d+$/, lxc: /^mp\d+$/ } as const;
 
 /**
  * Returns whether the guest must be stopped to change this key.
  *
  * @param config the guest's current configuration
  */
-export function needsGuestOff(
+export function requiresStop(
   kind: 'qemu' | 'lxc',
   key: string,
   config: Readonly<Record<string, string>>,
 ): boolean {
   if (!offline[kind].test(key)) return false;
-  return config[key] !== undefined || !plugged[kind].test(key) || (kind === 'qemu' && !plugsDisks(config));
+  return config[key] !== undefined || !hotpluggable[kind].test(key) || (kind === 'qemu' && !hasDiskHotplug(config));
 }
 
 /** Returns whether a VM has disk hotplug, which is enabled when `hotplug` is unset or `1`. */
-function plugsDisks({ hotplug = '1' }: Readonly<Record<string, string>>): boolean {
+function hasDiskHotplug({ hotplug = '1' }: Readonly<Record<string, string>>): boolean {
   return hotplug === '1' || hotplug.split(/[,; ]+/).includes('disk');
 }

@@ -34,7 +34,7 @@ function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
  *
  * @param settings the configuration after the change
  */
-function cardNameFindings(settings: PveParams): PlanFinding[] {
+function interfaceNameFindings(settings: PveParams): PlanFinding[] {
   const byName = new Map<string, string>();
   const findings: PlanFinding[] = [];
   for (const [key, value] of Object.entries(settings)) {
@@ -58,6 +58,6 @@ function cardNameFindings(settings: PveParams): PlanFinding[] {
  *
  * @param settings the configuration after the change
  */
-export function onceFindings(kind: 'qemu' | 'lxc', settings: PveParams): PlanFinding[] {
-  return kind === 'lxc' ? cardNameFindings(settings) : cloudInitDriveFindings(settings);
+export function duplicateDeviceFindings(kind: 'qemu' | 'lxc', settings: PveParams): PlanFinding[] {
+  return kind === 'lxc' ? interfaceNameFindings(settings) : cloudInitDriveFindings(settings);
 }

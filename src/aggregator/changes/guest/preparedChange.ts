@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { HaConsequence, PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 
@@ -32,21 +32,21 @@ export interface PreparedChange {
   readonly ha: readonly HaConsequence[];
   readonly calls: readonly PreparedCall[];
   /** The diff with its disks resolved, if the original left them implicit. */
-  readonly settled?: ReadDiff;
+  readonly resolved?: ParsedDiff;
   readonly isNoChange: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;
   readonly node: string | null;
   /** Fingerprint of the live state, which must be unchanged when the plan is applied. */
-  readonly seen: string;
+  readonly fingerprint: string;
 }
 
 /** Returns a change that was blocked before any call was prepared. */
 export function blockedChange(
   findings: readonly PlanFinding[],
-  seen: string,
+  fingerprint: string,
   name: string | null,
   node: string | null,
 ): PreparedChange {
-  return { findings, changes: [], ha: [], calls: [], isNoChange: false, name, node, seen };
+  return { findings, changes: [], ha: [], calls: [], isNoChange: false, name, node, fingerprint };
 }

@@ -34,9 +34,9 @@ const clearable = new Set([
 const multiline = new Set(['description', 'ssh-public-keys']);
 
 /** Thrown for a call that is not on the allowlist. It indicates a bug in the aggregator. */
-export class ForbiddenChange extends Error {
-  constructor(what: string) {
-    super(guestSettingMessages.forbiddenCall({ call: what }));
+export class ForbiddenChangeError extends Error {
+  constructor(callType: string) {
+    super(guestSettingMessages.forbiddenCall({ call: callType }));
     this.name = 'ForbiddenChange';
   }
 }
@@ -46,7 +46,7 @@ export class ForbiddenChange extends Error {
  * the parameters listed here can pass, whatever the payload contained. `delete` is built only from {@link
  * PreparedCall.cleared}.
  *
- * Rejects with {@link ForbiddenChange} before anything is sent, or with the API's error.
+ * Rejects with {@link ForbiddenChangeError} before anything is sent, or with the API's error.
  */
 export async function sendChange(api: ClusterApi, call: PreparedCall): Promise<unknown> {
   return api.write(call.method, call.path, allowedParams(call));
@@ -55,27 +55,27 @@ export async function sendChange(api: ClusterApi, call: PreparedCall): Promise<u
 function allowedParams({ method, path, params, cleared = [] }: PreparedCall): PveParams {
   const match = /^\/nodes\/[A-Za-z0-9._-]+\/(qemu|lxc)(?:\/\d+\/(clone|config|resize))?$/.exec(path);
   const kind = match?.[1] as Kind | undefined;
-  const what = match?.[2] ?? 'create';
-  if (kind === undefined || method !== (what === 'config' || what === 'resize' ? 'PUT' : 'POST'))
-    throw new ForbiddenChange(`${method} ${path}`);
+  const callType = match?.[2] ?? 'create';
+  if (kind === undefined || method !== (callType === 'config' || callType === 'resize' ? 'PUT' : 'POST'))
+    throw new ForbiddenChangeError(`${method} ${path}`);
   const names = {
     create: [...settings[kind], ...creation[kind]],
     clone: clone[kind],
     config: [...settings[kind], 'digest'],
     resize: ['disk', 'size', 'digest'],
-  }[what as 'create' | 'clone' | 'config' | 'resize'];
+  }[callType as 'create' | 'clone' | 'config' | 'resize'];
   for (const [name, value] of Object.entries(params)) {
-    const isDevice = (what === 'create' || what === 'config') && (isDiskKey(kind, name) || isNicKey(name));
-    if (!names.includes(name) && !isDevice) throw new ForbiddenChange(`${method} ${path} (${name})`);
+    const isDevice = (callType === 'create' || callType === 'config') && (isDiskKey(kind, name) || isNicKey(name));
+    if (!names.includes(name) && !isDevice) throw new ForbiddenChangeError(`${method} ${path} (${name})`);
     if (!multiline.has(name) && /\p{Cc}/u.test(String(value)))
-      throw new ForbiddenChange(`${method} ${path} (control characters in ${name})`);
+      throw new ForbiddenChangeError(`${method} ${path} (control characters in ${name})`);
   }
   // Only absolute sizes are allowed; Proxmox would also accept one relative to the current size.
-  if (what === 'resize' && !(isDiskKey(kind, String(params.disk)) && /^\d+[GM]$/.test(String(params.size))))
-    throw new ForbiddenChange(`${method} ${path} (disk=${params.disk}, size=${params.size})`);
+  if (callType === 'resize' && !(isDiskKey(kind, String(params.disk)) && /^\d+[GM]$/.test(String(params.size))))
+    throw new ForbiddenChangeError(`${method} ${path} (disk=${params.disk}, size=${params.size})`);
   if (cleared.length === 0) return params;
   for (const name of cleared)
-    if (what !== 'config' || !clearable.has(name) || Object.hasOwn(params, name))
-      throw new ForbiddenChange(`${method} ${path} (delete=${name})`);
+    if (callType !== 'config' || !clearable.has(name) || Object.hasOwn(params, name))
+      throw new ForbiddenChangeError(`${method} ${path} (delete=${name})`);
   return { ...params, delete: cleared.join(',') };
 }

@@ -2,7 +2,7 @@
 export const pendingTag = 'proxbox-pending-deletion';
 
 /** Splits a Proxmox tag list, which may be separated by semicolons, commas or spaces. */
-export function tagsIn(text: string): string[] {
+export function parseTags(text: string): string[] {
   return text.split(/[;, ]+/).filter((tag) => tag !== '');
 }
 
@@ -11,6 +11,6 @@ export function tagsIn(text: string): string[] {
  * removes that tag.
  */
 export function withPendingTagOf(live: string, desired: string): string {
-  const others = tagsIn(desired).filter((tag) => tag !== pendingTag);
-  return (tagsIn(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
+  const others = parseTags(desired).filter((tag) => tag !== pendingTag);
+  return (parseTags(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
 }

@@ -11,12 +11,12 @@ import type { IntentActor } from '../intentActor.ts';
 import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { lackFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
-import type { Patiently } from '../runs/patience.ts';
-import { NodeOffline } from './operatedGuest.ts';
-import { alreadySo } from './operationEnd.ts';
+import type { RetryOnStoreOutage } from '../runs/patience.ts';
+import { NodeOfflineError } from './operatedGuest.ts';
+import { noOpResult } from './operationEnd.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectName } from './subject.ts';
 import type { Operation, StepBlocker } from './verb.ts';
@@ -24,7 +24,7 @@ import type { Operation, StepBlocker } from './verb.ts';
 /** Checks the preconditions of operations against the live cluster. */
 
 /** An operation with its subject and options. */
-export interface ReadStep {
+export interface ParsedStep {
   readonly name: OperationName;
   readonly operation: Operation<Subject, unknown>;
   /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
@@ -38,13 +38,13 @@ export interface CheckOptions {
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
   readonly settings: ReadIntentSettings;
-  readonly patiently: Patiently;
+  readonly withStoreRetry: RetryOnStoreOutage;
   /** Why an open approval request prevents the step; `null` if none does. */
   readonly approvalBlocker?: (cluster: string, step: GuardedStep) => Promise<StepBlocker | null>;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
-export interface Halt {
+export interface StepRejection {
   readonly status: 'failed' | 'skipped';
   readonly reason: string;
   readonly message: string;
@@ -52,22 +52,22 @@ export interface Halt {
 
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
 export async function checkStep(
-  step: ReadStep,
-  { cluster, actor, settings, patiently, approvalBlocker }: CheckOptions,
-): Promise<{ readonly subject: Subject } | Halt> {
+  step: ParsedStep,
+  { cluster, actor, settings, withStoreRetry, approvalBlocker }: CheckOptions,
+): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
   const { api } = cluster;
-  const [person, switches] = await patiently(() => Promise.all([actor.renewed(), settings()]));
-  if (person === null) return halt('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
-  if (!person.has(operation.on.permission))
-    return halt(
+  const [currentActor, currentSettings] = await withStoreRetry(() => Promise.all([actor.refresh(), settings()]));
+  if (currentActor === null) return rejectStep('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
+  if (!currentActor.has(operation.subjectKind.permission))
+    return rejectStep(
       'permission_missing',
-      operationStepMessages.permissionMissing({ actor: actor.actor, permission: operation.on.permission }),
+      operationStepMessages.permissionMissing({ actor: actor.actor, permission: operation.subjectKind.permission }),
     );
-  const readOnly = writeBlocker(switches, cluster);
-  if (readOnly !== null) return halt(readOnly.code, readOnly.message);
+  const readOnly = writeBlocker(currentSettings, cluster);
+  if (readOnly !== null) return rejectStep(readOnly.code, readOnly.message);
   const target = {
-    subject: operation.on.label(step.subject) ?? operationStepMessages.unnamedSubject(),
+    subject: operation.subjectKind.label(step.subject) ?? operationStepMessages.unnamedSubject(),
     cluster: cluster.key,
   };
   try {
@@ -76,37 +76,37 @@ export async function checkStep(
     const isOffline = async (node: string): Promise<boolean> => (await membershipPromise).offlineNodes.has(node);
     const [membership, subject] = await Promise.all([
       membershipPromise,
-      operation.on.read(api, step.subject, isOffline),
+      operation.subjectKind.read(api, step.subject, isOffline),
       probe.privileges(),
     ]);
-    if (subject === null) return halt('guest_gone', operationStepMessages.subjectGone(target));
+    if (subject === null) return rejectStep('guest_gone', operationStepMessages.subjectGone(target));
     if (expectedName !== null && subject.name !== expectedName)
-      return halt(
+      return rejectStep(
         'guest_renamed',
         subject.name === null
           ? operationStepMessages.nameRemoved({ ...target, expected: expectedName })
           : operationStepMessages.renamed({ ...target, name: subject.name, expected: expectedName }),
         operationStepMessages.confirmIdentity(),
       );
-    if (options !== undefined && (await operation.isSo(subject, options, api, null)))
-      return { ...alreadySo(operation, subject, options), status: 'skipped', reason: 'already_so' };
+    if (options !== undefined && (await operation.isInDesiredState(subject, options, api, null)))
+      return { ...noOpResult(operation, subject, options), status: 'skipped', reason: 'already_so' };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
     const blocker =
       (await sharedBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await operation.blocker(subject, options, api)) ??
-          (await patiently(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
+          (await withStoreRetry(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return blocker === null ? { subject } : halt(blocker.code, blocker.message);
+    return blocker === null ? { subject } : rejectStep(blocker.code, blocker.message);
   } catch (error) {
-    if (error instanceof NodeOffline)
-      return halt(
+    if (error instanceof NodeOfflineError)
+      return rejectStep(
         'node_offline',
         blockerMessage({ code: 'node_offline', node: error.node }, step.subject.vmid),
       );
     if (!(error instanceof HttpFailure)) throw error;
-    return halt(
+    return rejectStep(
       'cluster_unreachable',
       operationStepMessages.subjectUnreadable({ ...target, error: error.message }),
       changeServiceMessages.retryWhenReachable(),
@@ -114,12 +114,12 @@ export async function checkStep(
   }
 }
 
-const checksAtOnce = 4;
+const maxConcurrentChecks = 4;
 
 /** Checks steps independently of each other, and returns the results in their order. */
-export async function checkSteps(steps: readonly ReadStep[], options: CheckOptions): Promise<StepCheck[]> {
+export async function checkSteps(steps: readonly ParsedStep[], options: CheckOptions): Promise<StepCheck[]> {
   const results: StepCheck[] = [];
-  await forEachBounded(steps.entries(), checksAtOnce, async ([index, step]) => {
+  await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
     const checked = await checkStep(step, options);
     results[index] =
       'subject' in checked
@@ -135,24 +135,24 @@ export async function checkSteps(steps: readonly ReadStep[], options: CheckOptio
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */
 async function sharedBlocker(
-  { name, operation, options }: ReadStep,
+  { name, operation, options }: ParsedStep,
   subject: Subject,
   { isQuorate }: Membership,
   api: ClusterApi,
   probe: ClusterProbe,
 ): Promise<StepBlocker | null> {
-  const blocker = operationBlocker(name, { isQuorate, ...(await operation.on.conditions?.(subject, api)) });
+  const blocker = operationBlocker(name, { isQuorate, ...(await operation.subjectKind.conditions?.(subject, api)) });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
   const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,
     paths: [path] as const,
     what: preflightMessages.forOperation(),
   }));
-  const [lacking = null] = await lackFindings(needs, probe);
-  return lacking;
+  const [missingPrivilege = null] = await missingPrivilegeFindings(needs, probe);
+  return missingPrivilege;
 }
 
-function halt(reason: string, cause: string, nextStep?: string): Halt {
+function rejectStep(reason: string, cause: string, nextStep?: string): StepRejection {
   const message = [
     cause,
     changeServiceMessages.nothingChanged(),

@@ -17,7 +17,7 @@ import { type Migration, readMigration } from './migrationTargets.ts';
 const stepOrder: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
 
 /** Maximum number of concurrent requests to Proxmox. */
-const atOnce = 4;
+const concurrency = 4;
 
 /** Retry limits for reading a guest's migration targets: attempts, delay and total time. */
 const maxAttempts = 3;
@@ -37,13 +37,13 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   if (found === undefined) return null;
   if (found.online === false)
     throw new ChangeRejectedError(409, 'node_offline', migrationCheckMessages.drainNodeOffline({ node }));
-  const here = [...facts.guests.values()].filter((guest) => guest.node === node && !guest.template);
+  const guestsOnNode = [...facts.guests.values()].filter((guest) => guest.node === node && !guest.template);
   // Place the largest guests first, because they have the fewest options.
-  const running = here
+  const running = guestsOnNode
     .filter(({ status }) => status !== 'stopped')
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
   const migrations = await readAll(api, node, running, probe, clock);
-  const places = new Places(facts);
+  const assignment = new NodeAssignment(facts);
   const steps = running.map((guest): DrainStep => {
     const { vmid, name, kind } = guest;
     const found = migrations.get(vmid);
@@ -61,9 +61,9 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
       const action = found.lock === 'migrate' ? 'migrating' : 'undecided';
       return { vmid, name, kind, verb: action, target: null, reason: found.blocker?.message ?? null };
     }
-    const choice = places.choose(guest, found);
+    const choice = assignment.choose(guest, found);
     return 'target' in choice
-      ? { vmid, name, kind, verb: 'migrate', target: choice.target, reason: choice.caution }
+      ? { vmid, name, kind, verb: 'migrate', target: choice.target, reason: choice.warning }
       : {
           vmid,
           name,
@@ -76,7 +76,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   return {
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
-    stopped: here.length - running.length,
+    stopped: guestsOnNode.length - running.length,
   };
 }
 
@@ -113,14 +113,14 @@ async function readAll(
   clock: Clock,
 ): Promise<ReadonlyMap<number, Migration | string>> {
   const found = new Map<number, Migration | string>();
-  const beganMs = clock.monotonicMs();
-  let due = guests;
+  const startedMs = clock.monotonicMs();
+  let pending = guests;
   for (let attempt = 1; ; attempt += 1) {
-    await forEachBounded(due, atOnce, async (guest) => {
+    await forEachBounded(pending, concurrency, async (guest) => {
       found.set(guest.vmid, await readOne(api, { ...guest, node }, probe));
     });
-    due = due.filter(({ vmid }) => typeof found.get(vmid) === 'string');
-    if (due.length === 0 || attempt === maxAttempts || clock.monotonicMs() - beganMs > retryWindowMs) return found;
+    pending = pending.filter(({ vmid }) => typeof found.get(vmid) === 'string');
+    if (pending.length === 0 || attempt === maxAttempts || clock.monotonicMs() - startedMs > retryWindowMs) return found;
     await delay(clock, retryDelayMs);
   }
 }
@@ -140,7 +140,7 @@ async function readOne(
 }
 
 /** Assigns guests to nodes, and tracks the memory and HA resources already planned for each node. */
-class Places {
+class NodeAssignment {
   readonly #facts: ClusterFacts;
   readonly #takenBytes = new Map<string, number>();
   readonly #nodeOf = new Map<string, string>();
@@ -152,18 +152,18 @@ class Places {
   choose(
     guest: GuestFacts,
     { blocker, targets }: Migration,
-  ): { readonly target: string; readonly caution: string | null } | { readonly reason: string } {
+  ): { readonly target: string; readonly warning: string | null } | { readonly reason: string } {
     if (blocker !== null) return { reason: blocker.message };
     const sid = haSid(guest.kind, guest.vmid);
     const [apart, together] = [this.#partners(sid, 'negative'), this.#partners(sid, 'positive')];
     const free = (node: string, after: number | null): number =>
       (after ?? 0) - (this.#takenBytes.get(node) ?? 0);
     const open = targets
-      .filter(({ node, blocker: against }) => against === null && !apart.includes(node))
+      .filter(({ node, blocker: targetBlocker }) => targetBlocker === null && !apart.includes(node))
       .sort(
         (a, b) =>
           Number(together.includes(b.node)) - Number(together.includes(a.node)) ||
-          Number(a.caution !== null) - Number(b.caution !== null) ||
+          Number(a.warning !== null) - Number(b.warning !== null) ||
           free(b.node, b.memoryFreeAfterBytes) - free(a.node, a.memoryFreeAfterBytes),
       );
     const [best] = open;
@@ -175,7 +175,7 @@ class Places {
       return { reason: migrationCheckMessages.notEnoughMemory() };
     this.#takenBytes.set(best.node, (this.#takenBytes.get(best.node) ?? 0) + (guest.memoryBytes ?? 0));
     this.#nodeOf.set(sid, best.node);
-    return { target: best.node, caution: best.caution };
+    return { target: best.node, warning: best.warning };
   }
 
   /** Nodes that were chosen for guests that HA keeps together with this one, or apart from it. */
@@ -197,8 +197,8 @@ class Places {
 function formatBlockers(targets: Migration['targets']): string {
   const nodes = new Map<string, string[]>();
   for (const { node, blocker } of targets) {
-    const why = blocker ?? migrationCheckMessages.targetPlannedForConflictingGuest();
-    nodes.set(why, [...(nodes.get(why) ?? []), node]);
+    const blockerText = blocker ?? migrationCheckMessages.targetPlannedForConflictingGuest();
+    nodes.set(blockerText, [...(nodes.get(blockerText) ?? []), node]);
   }
   return [...nodes]
     .map(([blocker, [node = '', ...others]]) =>

@@ -1,9 +1,9 @@
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { GuestState } from '../probe/guestState.ts';
-import type { OperatedGuest } from './operatedGuest.ts';
+import type { GuestSubject } from './operatedGuest.ts';
 
 /** The requirements of a guest on its node that Proxmox's migration check does not reliably cover. */
-export interface GuestNeeds {
+export interface GuestRequirements {
   /** Bridges and SDN vnets. */
   readonly bridges: readonly string[];
   readonly storages: readonly string[];
@@ -14,10 +14,10 @@ export interface GuestNeeds {
 const volumeKey = /^(?:rootfs|(?:mp|ide|sata|scsi|virtio|efidisk|tpmstate|unused)\d+)$/;
 
 /** Derives a guest's needs on a migration target from its configuration. */
-export function guestNeeds(
-  { kind, status }: Pick<OperatedGuest, 'kind' | 'status'>,
+export function guestRequirements(
+  { kind, status }: Pick<GuestSubject, 'kind' | 'status'>,
   { live, next }: GuestState,
-): GuestNeeds {
+): GuestRequirements {
   // Only a live migration arrives without applying the pending changes.
   const onTarget = kind === 'qemu' && status !== 'stopped' ? live : next;
   const bridges = Object.entries(onTarget).flatMap(([key, value]) =>

@@ -2,74 +2,74 @@ import type { GuestCall, GuestOperationDeclaration } from '../../../contract/ope
 import type { OptionsOf, OptionDeclarations } from '../../../contract/operate/verbOption.ts';
 import { guestPath } from '../intentCluster.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
-import { guests, type OperatedGuest } from './operatedGuest.ts';
+import { guests, type GuestSubject } from './operatedGuest.ts';
 import type { OperationCall } from './sendVerb.ts';
 import type { CallContext, Operation, StepBlocker } from './verb.ts';
 
 /** Builds an executable guest operation from its declaration. */
 
 /** The parameters of a call. */
-type Carried<Parameter extends string> = Readonly<Partial<Record<Parameter, string | number>>>;
+type CallParams<Parameter extends string> = Readonly<Partial<Record<Parameter, string | number>>>;
 
 /** The parts of a guest operation that its declaration cannot provide, because they depend on the live cluster. */
-export interface GuestConduct<Options, Parameter extends string>
-  extends Partial<Omit<Operation<OperatedGuest, Options>, 'on' | 'done' | 'already' | 'taskTypes' | 'call'>> {
+export interface GuestOperationHooks<Options, Parameter extends string>
+  extends Partial<Omit<Operation<GuestSubject, Options>, 'subjectKind' | 'successMessage' | 'noOpMessage' | 'taskTypes' | 'call'>> {
   /** Returns additional parameters for the call. Rejects with `HttpFailure` when a required read fails. */
-  more?(guest: OperatedGuest, options: Options, context: CallContext): Promise<Carried<Parameter>>;
+  extraParams?(guest: GuestSubject, options: Options, context: CallContext): Promise<CallParams<Parameter>>;
 }
 
 /**
- * Combines a declaration with its live checks. By default, the task's result decides success, and {@link misfit}
+ * Combines a declaration with its live checks. By default, the task's result decides success, and {@link applicabilityBlocker}
  * finds the blockers.
  */
-export function guestOperation<Takes extends OptionDeclarations, Parameter extends string>(
-  declared: GuestOperationDeclaration<Takes, Parameter>,
-  { more, ...conduct }: GuestConduct<OptionsOf<Takes>, Parameter> = {},
-): Operation<OperatedGuest, OptionsOf<Takes>> {
+export function guestOperation<Declared extends OptionDeclarations, Parameter extends string>(
+  declared: GuestOperationDeclaration<Declared, Parameter>,
+  { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declared>, Parameter> = {},
+): Operation<GuestSubject, OptionsOf<Declared>> {
   const { call, isCancellable = false } = declared;
   return {
-    on: guests,
-    done: (options) => declared.done(options),
-    ...(declared.already === undefined ? {} : { already: declared.already }),
-    taskTypes: call.tasks,
+    subjectKind: guests,
+    successMessage: (options) => declared.successMessage(options),
+    ...(declared.noOpMessage === undefined ? {} : { noOpMessage: declared.noOpMessage }),
+    taskTypes: call.taskTypes,
     isCancellable,
-    wayOut: (guest) => leftLocked(declared, guest),
-    isVerifiedByTask: conduct.isSo === undefined,
-    isSo: () => false,
-    blocker: (guest) => misfit(declared, guest),
+    recoveryHint: (guest) => lockRecoveryHint(declared, guest),
+    isVerifiedByTask: hooks.isInDesiredState === undefined,
+    isInDesiredState: () => false,
+    blocker: (guest) => applicabilityBlocker(declared, guest),
     call: async (guest, options, context) =>
-      callFor(call, guest, options, await more?.(guest, options, context)),
-    ...conduct,
+      callFor(call, guest, options, await extraParams?.(guest, options, context)),
+    ...hooks,
   };
 }
 
 /** Returns recovery advice for a guest that a failed operation left locked, or `null`. */
-export function leftLocked({ lock }: GuestOperationDeclaration, guest: OperatedGuest): string | null {
+export function lockRecoveryHint({ lock }: GuestOperationDeclaration, guest: GuestSubject): string | null {
   return lock !== undefined && guest.lock === lock ? guestStepMessages.leftLocked() : null;
 }
 
 /** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
-export function misfit(
-  { notForContainers, isForTemplates, from, notFrom }: GuestOperationDeclaration,
-  guest: OperatedGuest,
+export function applicabilityBlocker(
+  { containerRejection: notForContainers, supportsTemplates: isForTemplates, allowedStates: from, excludedStates: notFrom }: GuestOperationDeclaration,
+  guest: GuestSubject,
 ): StepBlocker | null {
   const { kind, vmid, isTemplate, status } = guest;
   if (kind === 'lxc' && notForContainers !== undefined)
     return { code: 'not_for_containers', message: notForContainers };
   if (isTemplate && isForTemplates !== true)
     return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
-  const isFit =
+  const isAllowed =
     status === null || ((from?.includes(status) ?? true) && !(notFrom?.includes(status) ?? false));
-  return isFit
+  return isAllowed
     ? null
     : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
 }
 
-function callFor<Takes, Parameter extends string>(
-  { method, isRemoval, path, with: own }: GuestCall<Takes, Parameter>,
-  guest: OperatedGuest,
-  options: OptionsOf<Takes>,
-  more: Carried<Parameter> | undefined,
+function callFor<Declared, Parameter extends string>(
+  { method, isDelete: isRemoval, path, buildParams: own }: GuestCall<Declared, Parameter>,
+  guest: GuestSubject,
+  options: OptionsOf<Declared>,
+  extraParams: CallParams<Parameter> | undefined,
 ): OperationCall {
   const { node, kind, vmid } = guest;
   const given: Readonly<Record<string, unknown>> = { ...options };
@@ -77,10 +77,10 @@ function callFor<Takes, Parameter extends string>(
     .replace('{guest}', guestPath(node, kind, vmid))
     .replace('{node}', `/nodes/${encodeURIComponent(node)}`)
     .replace(/\{(\w+)\}/g, (_part, name: string) => encodeURIComponent(String(given[name])));
-  if (isRemoval === true) return { removes: filled };
+  if (isRemoval === true) return { deletePath: filled };
   return {
     path: filled,
-    params: { ...own?.(options, guest), ...more },
+    params: { ...own?.(options, guest), ...extraParams },
     ...(method === undefined ? {} : { method }),
   };
 }

@@ -1,9 +1,9 @@
 import type { ClusterApi } from '../intentCluster.ts';
-import type { GivenUp } from '../tasks/haTasks.ts';
+import type { OperationFailure } from '../tasks/haTasks.ts';
 import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
 import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
-import type { OperatedGuest } from './operatedGuest.ts';
+import type { GuestSubject } from './operatedGuest.ts';
 import type { Progress, SentOperation } from './verb.ts';
 
 /** Follows HA while it carries out an operation. */
@@ -30,7 +30,7 @@ export function haProgress(haState: string | null): Progress | null {
 
 /** Reads the state that HA reports for a guest; `null` if HA does not control it now. Rejects with `HttpFailure`. */
 export async function readHaState(
-  { kind, vmid, isManaged }: OperatedGuest,
+  { kind, vmid, isManaged }: GuestSubject,
   api: ClusterApi,
 ): Promise<string | null> {
   if (isManaged !== true) return null;
@@ -41,12 +41,12 @@ export async function readHaState(
 }
 
 /** Returns why HA put a resource into the error state, or `null` if it has not. Rejects with `HttpFailure`. */
-export async function whyHaGaveUp(
+export async function findHaFailure(
   { node, vmid }: { readonly node: string | null; readonly vmid: number },
   haState: string | null,
   api: ClusterApi,
   sent: SentOperation,
-): Promise<GivenUp | null> {
+): Promise<OperationFailure | null> {
   if (haState !== 'error') return null;
   const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sent);
   return {

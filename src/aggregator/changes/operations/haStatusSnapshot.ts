@@ -8,7 +8,7 @@ import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 /** The current status of the HA stack and its resources. */
 export interface HaStatusSnapshot {
   /** `armed`, `standby`, `disarming` or `disarmed`; `null` on versions that cannot be disarmed. */
-  readonly arming: string | null;
+  readonly armedState: string | null;
   /** How HA treats its resources while disarmed: `freeze` or `ignore`. */
   readonly disarmMode: string | null;
   /** Status rows by resource ID. */
@@ -25,7 +25,7 @@ export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSna
   const { rows } = parsePveRows(pveHaStatusRow, reported);
   const fencing = rows.find((row) => row.type === 'fencing');
   return {
-    arming: fencing?.['armed-state'] ?? null,
+    armedState: fencing?.['armed-state'] ?? null,
     disarmMode: fencing?.resource_mode ?? null,
     lrmTimes: new Map(rows.flatMap((row) => (row.type === 'lrm' ? [[row.node, row.timestamp]] : []))),
     services: new Map(
@@ -36,8 +36,8 @@ export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSna
 
 /** Returns how HA is disarmed, or `null` if it is armed. */
 export function disarmedOf({
-  arming,
+  armedState,
   disarmMode,
 }: HaStatusSnapshot): NonNullable<OperationConditions['disarmed']> | null {
-  return arming === 'disarmed' || arming === 'disarming' ? { state: arming, mode: disarmMode } : null;
+  return armedState === 'disarmed' || armedState === 'disarming' ? { state: armedState, mode: disarmMode } : null;
 }

@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { saysNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
-import type { OperatedGuest } from './operatedGuest.ts';
+import type { GuestSubject } from './operatedGuest.ts';
 
 /** Reads Proxmox's migration precondition check. */
 
@@ -56,7 +56,7 @@ export interface MigrationCheck {
  */
 export async function readMigrationCheck(
   api: ClusterApi,
-  { node, kind, vmid }: Pick<OperatedGuest, 'node' | 'kind' | 'vmid'>,
+  { node, kind, vmid }: Pick<GuestSubject, 'node' | 'kind' | 'vmid'>,
 ): Promise<MigrationCheck | { readonly lock: string }> {
   try {
     return toCheck(await api.get(`${guestPath(node, kind, vmid)}/migrate`));
@@ -69,8 +69,8 @@ export async function readMigrationCheck(
   }
 }
 
-function toCheck(answer: unknown): MigrationCheck {
-  const reported = reply.parse(answer ?? {});
+function toCheck(response: unknown): MigrationCheck {
+  const reported = reply.parse(response ?? {});
   // A cloud-init drive is reported as a CD-ROM, but Proxmox copies it with the VM.
   const disks = parsePveRows(localDisk, reported.local_disks).rows.filter(
     (disk) => !(disk.is_cloudinit ?? /vm-\d+-cloudinit/.test(disk.volid)),

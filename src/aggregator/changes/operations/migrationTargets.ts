@@ -5,11 +5,11 @@ import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readGuestState } from '../probe/guestState.ts';
-import { type GuestNeeds, guestNeeds } from './guestNeeds.ts';
-import { haObjection, haPreference } from './haPreference.ts';
+import { type GuestRequirements, guestRequirements } from './guestNeeds.ts';
+import { haFailbackBlocker, haPreference } from './haPreference.ts';
 import { type MigrationCheck, type NodeRejection, readMigrationCheck } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import type { OperatedGuest } from './operatedGuest.ts';
+import type { GuestSubject } from './operatedGuest.ts';
 import type { StepBlocker } from './verb.ts';
 
 /** Evaluates the nodes that a guest could migrate to. */
@@ -22,7 +22,7 @@ export interface MigrationTarget {
   /** The storage, device or bridge that the node lacks, phrased the same way. Not even HA can run the guest there. */
   readonly missing: string | null;
   /** What could not be verified: "bridge vmbr1 not checked"; `null` when everything was. */
-  readonly caution: string | null;
+  readonly warning: string | null;
   /** Free memory after the migration; negative when the guest does not fit, and `null` when not reported. */
   readonly memoryFreeAfterBytes: number | null;
 }
@@ -45,7 +45,7 @@ export interface MigrationQuery {
   readonly target?: string;
 }
 
-type MovedGuest = Pick<OperatedGuest, 'node' | 'kind' | 'vmid' | 'status'>;
+type MovedGuest = Pick<GuestSubject, 'node' | 'kind' | 'vmid' | 'status'>;
 
 /**
  * Reads a guest's migration targets from Proxmox, and adds what its check omits: offline nodes, maintenance, HA
@@ -65,7 +65,7 @@ export async function readMigration(
   if ('lock' in check) return locked(vmid, check.lock);
   // Before Proxmox VE 9, containers have no check that would report the lock.
   if (kind === 'lxc' && state.live.lock !== undefined) return locked(vmid, state.live.lock);
-  const needs = guestNeeds(guest, state);
+  const needs = guestRequirements(guest, state);
   const partners = await readPartners(api, check, facts);
   const preference = haPreference(facts.ha, haSid(kind, vmid));
   const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
@@ -80,18 +80,18 @@ export async function readMigration(
     );
     const missing = isOffline
       ? null
-      : (lacks(migrationCheckMessages.targetLacksStorage, [
+      : (formatMissing(migrationCheckMessages.targetLacksStorage, [
           ...(rejection?.unavailable_storages ?? []),
           ...missingStorages(needs, facts, node, name),
         ]) ??
-        lacks(migrationCheckMessages.targetLacksMappedDevice, rejection?.['unavailable-resources'] ?? []) ??
+        formatMissing(migrationCheckMessages.targetLacksMappedDevice, rejection?.['unavailable-resources'] ?? []) ??
         network.missing);
     return {
       node: name,
       blocker:
-        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(rejection) ?? haObjection(preference, node, name),
+        nodeStateBlocker(target) ?? missing ?? haRuleBlocker(rejection) ?? haFailbackBlocker(preference, node, name),
       missing,
-      caution: network.caution,
+      warning: network.warning,
       memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
     };
   };
@@ -119,7 +119,7 @@ function locked(vmid: number, lock: string): Migration {
 function localResourceBlocker(
   { vmid, status }: MovedGuest,
   { hostDevices, mappedDevices, localImages }: MigrationCheck,
-  { hostMounts }: GuestNeeds,
+  { hostMounts }: GuestRequirements,
 ): StepBlocker | null {
   const code = 'local_resources_block_online_migrate';
   if (hostDevices.length > 0)
@@ -150,14 +150,14 @@ function nodeStateBlocker({ online, maintenance }: NodeFacts): string | null {
   return maintenance === true ? migrationCheckMessages.targetInMaintenance() : null;
 }
 
-function lacks(format: MessageFormat<'names'>, names: readonly string[]): string | null {
+function formatMissing(format: MessageFormat<'names'>, names: readonly string[]): string | null {
   return names.length === 0 ? null : format({ names: [...new Set(names)].join(', ') });
 }
 
 /** A storage that the token cannot see is listed on no node, so only those listed on the source are checked. */
-function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: string, to: string): string[] {
+function missingStorages(needs: GuestRequirements, { storages }: ClusterFacts, from: string, to: string): string[] {
   const isOn = (node: string, name: string): boolean =>
-    storages.some((one) => one.node === node && one.storage === name);
+    storages.some((candidate) => candidate.node === node && candidate.storage === name);
   return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
 }
 
@@ -170,7 +170,7 @@ function haRuleBlocker(rejection: NodeRejection | undefined): string | null {
 }
 
 /** The bridges that a guest uses on its current node. */
-interface BridgeUser extends Pick<GuestNeeds, 'bridges'> {
+interface BridgeUser extends Pick<GuestRequirements, 'bridges'> {
   readonly node: string;
   /** The VMID of a guest that HA also migrates; `null` for the migrated guest itself. */
   readonly partner: number | null;
@@ -185,7 +185,7 @@ async function readPartners(
   for (const vmid of partnerVmids) {
     const guest = guests.get(vmid);
     if (guest === undefined || guest.node === null || guest.status === 'stopped') continue;
-    const { bridges } = guestNeeds(guest, await readGuestState(api, guest.node, guest.kind, vmid));
+    const { bridges } = guestRequirements(guest, await readGuestState(api, guest.node, guest.kind, vmid));
     partners.push({ bridges, node: guest.node, partner: vmid });
   }
   return partners;
@@ -199,26 +199,26 @@ async function checkBridges(
   users: readonly BridgeUser[],
   probe: ClusterProbe,
   target: string,
-): Promise<Pick<MigrationTarget, 'missing' | 'caution'>> {
+): Promise<Pick<MigrationTarget, 'missing' | 'warning'>> {
   const unchecked = new Set<string>();
   for (const { bridges, node, partner } of users) {
     if (bridges.length === 0) continue;
-    const [here, there] = await Promise.all([probe.bridges(node), probe.bridges(target)]);
-    const unlisted = bridges.filter((bridge) => there?.includes(bridge) !== true);
-    const names = unlisted.filter((bridge) => there !== null && here?.includes(bridge)).join(', ');
+    const [sourceBridges, targetBridges] = await Promise.all([probe.bridges(node), probe.bridges(target)]);
+    const unlisted = bridges.filter((bridge) => targetBridges?.includes(bridge) !== true);
+    const names = unlisted.filter((bridge) => targetBridges !== null && sourceBridges?.includes(bridge)).join(', ');
     if (names !== '')
       return {
         missing:
           partner === null
             ? migrationCheckMessages.targetLacksBridge({ names })
             : migrationCheckMessages.targetLacksBridgeForPartner({ names, vmid: partner }),
-        caution: null,
+        warning: null,
       };
     for (const bridge of unlisted) unchecked.add(bridge);
   }
   return {
     missing: null,
-    caution:
+    warning:
       unchecked.size === 0
         ? null
         : migrationCheckMessages.bridgesUnchecked({ names: [...unchecked].join(', ') }),

@@ -1,7 +1,7 @@
 import type { ClusterApi } from '../intentCluster.ts';
-import type { GivenUp } from '../tasks/haTasks.ts';
+import type { OperationFailure } from '../tasks/haTasks.ts';
 import { failedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
-import { isHaWorking, whyHaGaveUp } from './haProgress.ts';
+import { isHaWorking, findHaFailure } from './haProgress.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { SentOperation } from './verb.ts';
 
@@ -16,18 +16,18 @@ export interface MovingGuest {
 }
 
 /** Whether a guest that was running before its move is not running now. */
-export function isLeftOff({ status }: MovingGuest, { statusBefore }: SentOperation): boolean {
+export function isLeftStopped({ status }: MovingGuest, { statusBefore }: SentOperation): boolean {
   return statusBefore === 'running' && status !== 'running';
 }
 
 /** Returns why HA will not complete a move, or `null` while it may. Rejects with `HttpFailure`. */
-export async function whyMoveFailed(
+export async function findMoveFailure(
   guest: MovingGuest,
   haState: string | null,
   target: string,
   api: ClusterApi,
   sent: SentOperation,
-): Promise<GivenUp | null> {
+): Promise<OperationFailure | null> {
   const { node, vmid } = guest;
   if (haState === null || node === null) return null;
   // After a failed start, HA moves the guest on to another node.
@@ -40,14 +40,14 @@ export async function whyMoveFailed(
       ...failedStart,
       message: `${migrationCheckMessages.startFailedOnTarget({ node: target })} ${failedStart.message}`,
     };
-  if (haState === 'error') return whyHaGaveUp(guest, haState, api, sent);
+  if (haState === 'error') return findHaFailure(guest, haState, api, sent);
   return node === target || isHaWorking(haState)
     ? null
     : failedHaTask(api, { node, vmid }, migrationTasks, sent);
 }
 
 /** Returns recovery advice for a guest that a failed move left stopped, or `null`. */
-export function afterFailedMove(guest: MovingGuest, sent: SentOperation): string | null {
+export function moveRecoveryHint(guest: MovingGuest, sent: SentOperation): string | null {
   return sent.statusBefore === 'running' && guest.status === 'stopped'
     ? migrationCheckMessages.leftStopped()
     : null;

@@ -16,20 +16,20 @@ import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { ActorOfKey, IntentActor } from '../intentActor.ts';
+import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import type { ChangeEnd } from '../judgeOutcome.ts';
-import { endItem } from '../runs/journaledItem.ts';
+import type { ChangeResult } from '../judgeOutcome.ts';
+import { finishItem } from '../runs/journaledItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
-import type { DoItem, RunControl, RunWork } from '../runs/runWorker.ts';
+import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { checkSteps, type ReadStep } from './checkStep.ts';
+import { checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
-import { readOperatedGuest } from './operatedGuest.ts';
+import { readGuestSubject } from './operatedGuest.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
 import { type OperateWorkOptions, operateWork } from './operateWork.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
@@ -39,9 +39,9 @@ import { VmidAllocator } from './vmidAllocator.ts';
 /** The service behind the `/operate` routes. */
 
 export interface OperateServiceOptions {
-  readonly runs: RunEngine;
+  readonly isRunning: RunEngine;
   readonly store: IntentStore;
-  readonly actorOfKey: ActorOfKey;
+  readonly findActorByKey: ActorLookup;
   readonly approvalBlocker: DeletionService['approvalBlocker'];
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
@@ -52,13 +52,13 @@ export interface OperateServiceOptions {
 export interface OperateCommand {
   readonly runUuid: string;
   readonly steps: readonly OperateStep[];
-  readonly atOnce: number;
+  readonly concurrency: number;
   /** The node that the run drains. */
   readonly drainNode?: string | null;
 }
 
 /** Identifies an option of a guest operation, together with the options chosen so far. */
-export interface OptionQuestion {
+export interface OptionQuery {
   readonly vmid: number;
   readonly operation: GuestOperation;
   readonly option: string;
@@ -80,23 +80,23 @@ export class OperateService {
    * for another request, and 422 for invalid options.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
-    const { runs, settings } = this.#options;
-    const { runUuid, atOnce, drainNode = null } = command;
+    const { isRunning, settings } = this.#options;
+    const { runUuid, concurrency, drainNode = null } = command;
     requireOneOf(
       actor,
-      command.steps.map(({ verb: operation }) => operationByName(operation).on.permission),
+      command.steps.map(({ verb: operation }) => operationByName(operation).subjectKind.permission),
     );
     const requestHash = createHash('sha256')
-      .update(JSON.stringify(['operate', cluster.key, actor.actor, atOnce, command.steps]))
+      .update(JSON.stringify(['operate', cluster.key, actor.actor, concurrency, command.steps]))
       .update(drainNode ?? '')
       .digest('hex');
-    const before = await runs.begunBefore(runUuid, requestHash);
+    const before = await isRunning.findExisting(runUuid, requestHash);
     if (before !== null) return before;
     requireWrites(await settings(), cluster);
-    const steps = command.steps.map(readStep);
+    const steps = command.steps.map(parseStep);
     // A single operation is not sent minutes later, when its user may no longer expect it.
     const canContinue = steps.length > 1 || drainNode !== null;
-    return runs.begin(
+    return isRunning.begin(
       {
         uuid: runUuid,
         cluster,
@@ -111,14 +111,14 @@ export class OperateService {
           }),
         ),
         action: 'operate',
-        atOnce,
+        concurrency,
         canContinue,
         drainNode,
       },
       this.#work({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
         const step = steps[item.item_index];
         if (step === undefined) throw new Error('A run item must have a step');
-        return this.#doStep(item, step, control, cluster, actor);
+        return this.#executeStep(item, step, control, cluster, actor);
       }),
     );
   }
@@ -129,13 +129,13 @@ export class OperateService {
     cluster: IntentCluster,
   ): RunWork | null {
     if (keyId === null) return null;
-    const { actorOfKey, clock } = this.#options;
+    const { findActorByKey, clock } = this.#options;
     return this.#work(
       { cluster, drainNode, canContinue: true, wasInterrupted: true },
       async (item, control) => {
-        const actor = await control.patiently(() => actorOfKey(keyId, name));
-        if (actor !== null) return this.#doStep(item, storedStep(item), control, cluster, actor);
-        return endItem(
+        const actor = await control.withStoreRetry(() => findActorByKey(keyId, name));
+        if (actor !== null) return this.#executeStep(item, storedStep(item), control, cluster, actor);
+        return finishItem(
           item,
           clock,
           'failed',
@@ -146,14 +146,14 @@ export class OperateService {
     );
   }
 
-  #work(run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'doStep'>, doStep: DoItem): RunWork {
+  #work(run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'executeStep'>, executeStep: ItemExecutor): RunWork {
     const { store, clock } = this.#options;
-    return operateWork({ ...run, claims: store.runs, clock, doStep });
+    return operateWork({ ...run, claims: store.runs, clock, executeStep });
   }
 
-  #doStep(
+  #executeStep(
     item: RunItemRecord,
-    step: ReadStep,
+    step: ParsedStep,
     control: RunControl,
     cluster: IntentCluster,
     actor: IntentActor,
@@ -174,7 +174,7 @@ export class OperateService {
    */
   async choices(
     cluster: IntentCluster,
-    { vmid, operation, option, chosen }: OptionQuestion,
+    { vmid, operation, option, chosen }: OptionQuery,
   ): Promise<OptionChoices> {
     const list = operationByName(operation).choices?.[option];
     if (list === undefined)
@@ -184,7 +184,7 @@ export class OperateService {
         operationStepMessages.noChoices({ operation, option }),
       );
     try {
-      const guest = await readOperatedGuest(cluster.api, vmid);
+      const guest = await readGuestSubject(cluster.api, vmid);
       if (guest === null)
         throw new ChangeRejectedError(
           404,
@@ -204,12 +204,12 @@ export class OperateService {
   check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
     requireOneOf(
       actor,
-      steps.map(({ verb: operation }) => operationByName(operation).on.permission),
+      steps.map(({ verb: operation }) => operationByName(operation).subjectKind.permission),
     );
     const parsed = steps.map((step) =>
-      step.options === undefined ? withOptions(step, undefined) : readStep(step),
+      step.options === undefined ? withOptions(step, undefined) : parseStep(step),
     );
-    return checkSteps(parsed, { ...this.#options, cluster, actor, patiently: (work) => work() });
+    return checkSteps(parsed, { ...this.#options, cluster, actor, withStoreRetry: (work) => work() });
   }
 
   /**
@@ -243,20 +243,20 @@ export class OperateService {
    * Determines the result of an interrupted step from its task and its subject, without sending it again. Returns
    * `null` for an item that is not an operation.
    */
-  async endOf(
+  async recoverItem(
     item: RunItemRecord,
     cluster: IntentCluster,
     options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
-  ): Promise<ChangeEnd | null> {
+  ): Promise<ChangeResult | null> {
     if (!isOperationName(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner } = this.#options;
     return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
   }
 }
 
-function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ReadStep {
+function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ParsedStep {
   if (!isOperationName(op)) throw new Error(`${op} is not an operation`);
-  return readStep({
+  return parseStep({
     verb: op,
     ...(vmid === null ? {} : { vmid }),
     ...(node === null ? {} : { node }),
@@ -265,7 +265,7 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
   });
 }
 
-function readStep(step: OperateStep): ReadStep {
+function parseStep(step: OperateStep): ParsedStep {
   const parsed = parseWithinLimits(operationOptionsSchema(step.verb), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
@@ -282,10 +282,10 @@ function readStep(step: OperateStep): ReadStep {
   return withOptions(step, parsed.data);
 }
 
-function withOptions(step: OperateStep, options: unknown): ReadStep {
+function withOptions(step: OperateStep, options: unknown): ParsedStep {
   const operation = operationByName(step.verb);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
-  if (operation.on.label(subject) === null)
+  if (operation.subjectKind.label(subject) === null)
     throw new ChangeRejectedError(
       422,
       'subject_missing',

@@ -4,17 +4,17 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { ChangeEnd } from '../judgeOutcome.ts';
-import { doJournaled, endItem } from '../runs/journaledItem.ts';
+import type { ChangeResult } from '../judgeOutcome.ts';
+import { runAudited, finishItem } from '../runs/journaledItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { parseUpid } from '../tasks/upid.ts';
-import { type CheckOptions, checkStep, type ReadStep } from './checkStep.ts';
-import { notSent, rejectedResult } from './operationEnd.ts';
+import { type CheckOptions, checkStep, type ParsedStep } from './checkStep.ts';
+import { notSentResult, rejectedResult } from './operationEnd.ts';
 import { OperationJob } from './operationJob.ts';
-import { proxmoxSays } from './proxmoxSays.ts';
+import { formatProxmoxError } from './proxmoxSays.ts';
 import { sendOperationCall, type OperationCall } from './sendVerb.ts';
 import { notSentYet, parseSentRecord, type SentRecord } from './sentRecord.ts';
 import type { Subject } from './subject.ts';
@@ -33,25 +33,25 @@ export interface StepOptions extends RunControl, CheckOptions {
 /** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
 export async function operateStep(
   queued: RunItemRecord,
-  step: ReadStep,
+  step: ParsedStep,
   options: StepOptions,
 ): Promise<RunItemRecord> {
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
   const checked = await checkStep(step, options);
   if (!('subject' in checked))
-    return endItem(started, clock, checked.status, checked.reason, checked.message);
+    return finishItem(started, clock, checked.status, checked.reason, checked.message);
   const { subject } = checked;
   const { kind, vmid, node, name } = subject;
   // Checking may have taken longer than the lease.
-  await options.stillOwn();
+  await options.assertOwnership();
   const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(notSentYet) };
-  const deed = {
+  const auditFields = {
     action: `operate_${step.name}`,
     target: subject.target,
     details: { node, name, options: step.options },
   };
-  return doJournaled(item, deed, options, (onTask, update) => {
+  return runAudited(item, auditFields, options, (onTask, update) => {
     const { cluster, isStopped, isCancelled } = options;
     const context = { cluster, isStopped, isCancelled, onTask };
     return send(step, subject, options, context, (record) => update({ sent_json: JSON.stringify(record) }));
@@ -59,12 +59,12 @@ export async function operateStep(
 }
 
 async function send(
-  { operation, options }: ReadStep,
+  { operation, options }: ParsedStep,
   subject: Subject,
   { clock, taskRunner, vmids }: StepOptions,
   context: TaskContext,
   saveRecord: (record: SentRecord) => Promise<void>,
-): Promise<ChangeEnd> {
+): Promise<ChangeResult> {
   const { cluster } = context;
   let record: SentRecord = { ...notSentYet, statusBefore: subject.status ?? null };
   const reservations: Disposable[] = [];
@@ -80,7 +80,7 @@ async function send(
       call = await operation.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return rejectedResult(`${proxmoxSays(error.message)} ${changeServiceMessages.nothingChanged()}`);
+      return rejectedResult(`${formatProxmoxError(error.message)} ${changeServiceMessages.nothingChanged()}`);
     }
     const job = new OperationJob({
       ...{ operation, options, subject, clock, context },
@@ -105,13 +105,13 @@ async function send(
  */
 export function recoverStep(
   item: RunItemRecord,
-  { operation, options }: ReadStep,
+  { operation, options }: ParsedStep,
   { clock, taskRunner, ...context }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner'>,
-): Promise<ChangeEnd> {
+): Promise<ChangeResult> {
   const { vmid, node, name, upid } = item;
   const record = parseSentRecord(item.sent_json) ?? { ...notSentYet, sentMs: item.started_at_ms };
   const { sentMs, earlierTasks } = record;
-  if (sentMs === null) return Promise.resolve(notSent());
+  if (sentMs === null) return Promise.resolve(notSentResult());
   const job = new OperationJob({
     ...{ operation, options, clock, context },
     subject: { vmid, node, name },

@@ -5,9 +5,9 @@ import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { findGuest } from '../probe/guestState.ts';
-import { endItem } from '../runs/journaledItem.ts';
+import { finishItem } from '../runs/journaledItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
-import type { DoItem, RunWork } from '../runs/runWorker.ts';
+import type { ItemExecutor, RunWork } from '../runs/runWorker.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import { alreadyMigrating } from './migrationTargets.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
@@ -20,7 +20,7 @@ export interface OperateWorkOptions {
   readonly claims: Pick<RunStore, 'claimMigration' | 'releaseMigration'>;
   readonly clock: Clock;
   /** Checks, sends and verifies one step. */
-  readonly doStep: DoItem;
+  readonly executeStep: ItemExecutor;
   readonly drainNode: string | null;
   /** Whether the run waits for temporary blockers, and continues after an interruption. */
   readonly canContinue: boolean;
@@ -40,8 +40,8 @@ const perNode = new Set(['cluster_unreachable', 'node_offline']);
 export function operateWork(options: OperateWorkOptions): RunWork {
   const { cluster, drainNode, canContinue, wasInterrupted } = options;
   return {
-    doItem: oneMigrationAtATime(
-      drainNode === null ? options.doStep : onlyOnNode(drainNode, options),
+    executeItem: oneMigrationAtATime(
+      drainNode === null ? options.executeStep : onlyOnNode(drainNode, options),
       options,
     ),
     shouldRetry: ({ reason }, hasTimedOut) =>
@@ -49,7 +49,7 @@ export function operateWork(options: OperateWorkOptions): RunWork {
       reason !== null &&
       (temporary.has(reason) ||
         (wasInterrupted && (clusterWide.has(reason) || (perNode.has(reason) && !hasTimedOut)))),
-    ...(wasInterrupted ? { blocker: () => whyUnreachable(cluster) } : {}),
+    ...(wasInterrupted ? { blocker: () => unreachableReason(cluster) } : {}),
     ...(drainNode === null
       ? {}
       : {
@@ -66,13 +66,13 @@ export function operateWork(options: OperateWorkOptions): RunWork {
 
 /** Proxmox accepts two requests to migrate one guest, especially under HA, and both runs would report the move as theirs. */
 function oneMigrationAtATime(
-  doItem: DoItem,
+  executeItem: ItemExecutor,
   { cluster, claims, clock, drainNode, canContinue }: OperateWorkOptions,
-): DoItem {
+): ItemExecutor {
   return async (item, control) => {
     const { vmid } = item;
-    if (item.op !== 'migrate' || vmid === null) return doItem(item, control);
-    const holder = await control.patiently(() => claims.claimMigration(cluster.key, vmid, item));
+    if (item.op !== 'migrate' || vmid === null) return executeItem(item, control);
+    const holder = await control.withStoreRetry(() => claims.claimMigration(cluster.key, vmid, item));
     if (holder !== null) {
       const { code, message } = alreadyMigrating(vmid);
       // Waiting must not turn into a second migration that the user did not intend.
@@ -81,16 +81,16 @@ function oneMigrationAtATime(
         ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
         : failItem(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
     }
-    const end = await doItem(item, control);
-    await control.patiently(() => claims.releaseMigration(item));
-    return end;
+    const result = await executeItem(item, control);
+    await control.withStoreRetry(() => claims.releaseMigration(item));
+    return result;
   };
 }
 
 /** A drain neither moves nor shuts down a guest that has left the node since the plan was made. */
-function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions): DoItem {
+function onlyOnNode(node: string, { cluster, clock, executeStep }: OperateWorkOptions): ItemExecutor {
   return async (item, control) => {
-    if (item.vmid === null) return doStep(item, control);
+    if (item.vmid === null) return executeStep(item, control);
     const guest = await findGuest(cluster.api, item.vmid).catch(asHttpFailure);
     if (guest instanceof HttpFailure)
       return failItem(
@@ -99,9 +99,9 @@ function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions
         'cluster_unreachable',
         `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.nothingChanged()}`,
       );
-    if (guest === null || guest.node === null || guest.node === node) return doStep(item, control);
+    if (guest === null || guest.node === null || guest.node === node) return executeStep(item, control);
     const found = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
-    return endItem(
+    return finishItem(
       found,
       clock,
       'skipped',
@@ -111,15 +111,15 @@ function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions
   };
 }
 
-async function whyUnreachable({ key, api }: IntentCluster): Promise<string | null> {
-  const answer = await api.get('/cluster/status').catch(asHttpFailure);
-  return answer instanceof HttpFailure
-    ? operationStepMessages.clusterUnreachable({ cluster: key, error: answer.message })
+async function unreachableReason({ key, api }: IntentCluster): Promise<string | null> {
+  const response = await api.get('/cluster/status').catch(asHttpFailure);
+  return response instanceof HttpFailure
+    ? operationStepMessages.clusterUnreachable({ cluster: key, error: response.message })
     : null;
 }
 
 function failItem(item: RunItemRecord, clock: Clock, reason: string, message: string): RunItemRecord {
-  return endItem({ ...item, started_at_ms: clock.now() }, clock, 'failed', reason, message);
+  return finishItem({ ...item, started_at_ms: clock.now() }, clock, 'failed', reason, message);
 }
 
 function asHttpFailure(error: unknown): HttpFailure {

@@ -8,7 +8,7 @@ import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as the subject of an operation, with its current state. */
-export interface OperatedGuest extends Subject {
+export interface GuestSubject extends Subject {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';
   readonly node: string;
@@ -22,7 +22,7 @@ export interface OperatedGuest extends Subject {
 }
 
 /** Thrown when a guest cannot be read because its node is offline. */
-export class NodeOffline extends Error {
+export class NodeOfflineError extends Error {
   readonly node: string;
 
   constructor(node: string) {
@@ -36,15 +36,15 @@ export class NodeOffline extends Error {
  * Finds a guest by VMID and reads its status; `null` when the VMID is free. Rejects with `HttpFailure` when the guest
  * cannot be read, including one that the token cannot see.
  */
-export async function readOperatedGuest(
+export async function readGuestSubject(
   api: ClusterApi,
   vmid: number,
   isOffline?: (node: string) => Promise<boolean>,
-): Promise<OperatedGuest | null> {
+): Promise<GuestSubject | null> {
   const row = await locateGuest(api, vmid);
   if (row === null) return null;
   const { node, type: kind } = row;
-  if ((await isOffline?.(node)) === true) throw new NodeOffline(node);
+  if ((await isOffline?.(node)) === true) throw new NodeOfflineError(node);
   const data = await readGuestStatus(api, node, kind, vmid);
   const status = data.status === 'running' ? (data.qmpstatus ?? data.status) : data.status;
   const state = status ?? changeServiceMessages.unknownState();
@@ -68,10 +68,10 @@ export async function readOperatedGuest(
 }
 
 /** Guests as subjects. They are identified by VMID, which is unique in a cluster and survives migrations. */
-export const guests: SubjectKind<OperatedGuest> = {
+export const guests: SubjectKind<GuestSubject> = {
   permission: guestPermission,
   label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
-  read: async (api, { vmid }, isOffline) => (vmid === null ? null : readOperatedGuest(api, vmid, isOffline)),
+  read: async (api, { vmid }, isOffline) => (vmid === null ? null : readGuestSubject(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
     const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;
     const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;

@@ -10,18 +10,18 @@ import { haStepMessages } from './haStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** An HA group or rule as the subject of an operation, with the cluster state that it can refer to. */
-export interface OperatedSection<Entry> extends Subject {
+export interface HaSectionSubject<Entry> extends Subject {
   readonly name: string;
   /** `null` when no section has this name. */
   readonly entry: Entry | null;
   /** Digest of the whole configuration file; `null` while the file is empty. */
   readonly digest: string | null;
   /** Whether this version of Proxmox has such sections. */
-  readonly isOffered: boolean;
+  readonly isSupported: boolean;
   readonly facts: ClusterFacts;
 }
 
-interface SectionForm<Entry> {
+interface SectionSource<Entry> {
   readonly sectionType: 'group' | 'rule';
   readonly path: string;
   readonly parse: (rows: readonly unknown[]) => readonly Entry[];
@@ -33,7 +33,7 @@ function sections<Entry extends { readonly digest: string | null }>({
   path,
   parse,
   nameOf,
-}: SectionForm<Entry>): SubjectKind<OperatedSection<Entry>> {
+}: SectionSource<Entry>): SubjectKind<HaSectionSubject<Entry>> {
   return {
     permission: 'manage_ha',
     label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: sectionType, name })),
@@ -41,7 +41,7 @@ function sections<Entry extends { readonly digest: string | null }>({
       if (name === null) return null;
       const [facts, rows] = await Promise.all([new ClusterProbe(api).facts(), readRows(api, path)]);
       const entries = parse(rows ?? []);
-      const entry = entries.find((one) => nameOf(one) === name) ?? null;
+      const entry = entries.find((candidate) => nameOf(candidate) === name) ?? null;
       return {
         kind: null,
         vmid: null,
@@ -55,7 +55,7 @@ function sections<Entry extends { readonly digest: string | null }>({
         target: `${sectionType}/${name}`,
         entry,
         digest: entries[0]?.digest ?? null,
-        isOffered: rows !== null,
+        isSupported: rows !== null,
         facts,
       };
     },

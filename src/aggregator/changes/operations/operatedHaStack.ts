@@ -3,19 +3,19 @@ import { haStepMessages } from './haStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** The HA stack of a cluster as the subject of an operation. */
-export interface OperatedHaStack extends Subject, HaStatusSnapshot {}
+export interface HaStackSubject extends Subject, HaStatusSnapshot {}
 
 /** The HA stack as a subject. Each cluster has exactly one. */
-export const haStacks: SubjectKind<OperatedHaStack> = {
+export const haStacks: SubjectKind<HaStackSubject> = {
   permission: 'manage_ha',
   label: () => 'HA',
   async read(api) {
     const status = await readHaStatusSnapshot(api);
-    const { arming, disarmMode } = status;
+    const { armedState, disarmMode } = status;
     const state =
-      arming === null
+      armedState === null
         ? haStepMessages.notReported()
-        : `${arming}${disarmMode === null ? '' : ` (${disarmMode})`}`;
+        : `${armedState}${disarmMode === null ? '' : ` (${disarmMode})`}`;
     return {
       ...status,
       kind: null,
@@ -23,7 +23,7 @@ export const haStacks: SubjectKind<OperatedHaStack> = {
       node: null,
       name: null,
       state,
-      statusText: arming === null ? haStepMessages.stackStatusUnknown() : haStepMessages.stackStatus({ state }),
+      statusText: armedState === null ? haStepMessages.stackStatusUnknown() : haStepMessages.stackStatus({ state }),
       target: 'ha',
     };
   },

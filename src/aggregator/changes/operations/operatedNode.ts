@@ -4,19 +4,19 @@ import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A node as the subject of an operation, with its current state. */
-export interface OperatedNode extends Subject {
+export interface NodeSubject extends Subject {
   readonly node: string;
   readonly isOnline: boolean | null;
   readonly uptimeS: number | null;
 }
 
 /** Nodes as subjects, identified by name. */
-export const nodes: SubjectKind<OperatedNode> = {
+export const nodes: SubjectKind<NodeSubject> = {
   permission: 'operate_nodes',
   label: ({ node }) => (node === null ? null : operationStepMessages.nodeLabel({ node })),
   async read(api, { node: name }) {
     const facts = await new ClusterProbe(api).facts();
-    const found = facts.nodes.find((one) => one.name === name);
+    const found = facts.nodes.find((candidate) => candidate.name === name);
     if (found === undefined) return null;
     const state =
       found.online === null ? changeServiceMessages.unknownState() : found.online ? 'online' : 'offline';

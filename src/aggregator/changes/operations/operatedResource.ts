@@ -4,14 +4,14 @@ import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
 import { disarmedOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as the subject of an HA operation, whether or not HA manages it yet. */
-export interface OperatedResource extends Subject {
+export interface HaResourceSubject extends Subject {
   readonly vmid: number;
   readonly sid: string;
   /** The guest's entry in the HA configuration; `null` when HA does not manage it. */
@@ -35,7 +35,7 @@ export function requestedStateOf({ state }: PveHaResource): string | null {
 }
 
 /** Reads a guest and its HA resource, which can outlive the guest. Returns `null` when neither exists. */
-async function readOperatedResource(api: ClusterApi, vmid: number): Promise<OperatedResource | null> {
+async function readHaResourceSubject(api: ClusterApi, vmid: number): Promise<HaResourceSubject | null> {
   const [facts, ha] = await Promise.all([new ClusterProbe(api).facts(), readHaStatusSnapshot(api)]);
   const { resources } = facts.ha;
   if (resources === null)
@@ -43,7 +43,7 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
   const guest = facts.guests.get(vmid);
   const entry = resources.find(({ sid }) => sid === `vm:${vmid}` || sid === `ct:${vmid}`) ?? null;
   if (guest === undefined && entry === null) {
-    if (await isNumberFree(api, vmid)) return null;
+    if (await isVmidFree(api, vmid)) return null;
     throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
   }
   const kind = guest?.kind ?? (entry?.sid.startsWith('ct:') ? 'lxc' : 'qemu');
@@ -75,10 +75,10 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
 }
 
 /** HA resources as subjects, identified by VMID. */
-export const haResources: SubjectKind<OperatedResource> = {
+export const haResources: SubjectKind<HaResourceSubject> = {
   permission: 'manage_ha',
   label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
-  read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readOperatedResource(api, vmid)),
+  read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readHaResourceSubject(api, vmid)),
   conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({
     disarmed: disarmedOf(ha),
     // The lock in the resource list can be 10s old. Operations that a lock blocks read it from the guest.

@@ -7,7 +7,7 @@ import { operationStepMessages } from './operationStepMessages.ts';
 export const backupLimit = /There is a max backup limit/;
 
 /** Advice for Proxmox errors that do not say what to do. */
-const nextSteps: readonly (readonly [RegExp, string])[] = [
+const hints: readonly (readonly [RegExp, string])[] = [
   [/^can't lock file '.*lock-\d+\.conf'/, operationStepMessages.hintConfigLocked()],
   [backupLimit, operationStepMessages.hintBackupLimit()],
   [/Wide character/, operationStepMessages.hintWideCharacter()],
@@ -15,8 +15,8 @@ const nextSteps: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Quotes a Proxmox error as a sentence, followed by advice if there is any. */
-export function proxmoxSays(error: string): string {
+export function formatProxmoxError(error: string): string {
   const quoted = changeServiceMessages.proxmoxError({ error: error.replace(/(?<![.!\s])[.!\s]+$/, '') });
-  const step = nextSteps.find(([form]) => form.test(error))?.[1];
-  return step === undefined ? quoted : `${quoted} ${step}`;
+  const hint = hints.find(([pattern]) => pattern.test(error))?.[1];
+  return hint === undefined ? quoted : `${quoted} ${hint}`;
 }

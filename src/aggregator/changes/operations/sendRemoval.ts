@@ -4,7 +4,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 /** Sends the DELETE requests of operations, restricted to an allowlist. */
 
 /** The paths that operations may delete: snapshots, running tasks and HA configuration, but never a guest. */
-const removable = [
+const deletablePaths = [
   /^\/nodes\/[^/]+\/(?:qemu|lxc)\/\d+\/snapshot\/[^/?]+$/,
   /^\/nodes\/[^/]+\/tasks\/UPID[^/?]+$/,
   /^\/cluster\/ha\/resources\/(?:vm|ct):\d+$/,
@@ -12,8 +12,8 @@ const removable = [
 ];
 
 /** Sends an allowed DELETE request and returns Proxmox's response. Rejects with `HttpFailure`. */
-export function sendRemoval({ destroyer }: IntentCluster, path: string): Promise<unknown> {
-  if (!removable.some((form) => form.test(path)))
+export function sendDelete({ destroyer }: IntentCluster, path: string): Promise<unknown> {
+  if (!deletablePaths.some((pattern) => pattern.test(path)))
     throw new Error(`The call is not on the allowlist: DELETE ${path}`);
   return destroyer[sendDestroy](path);
 }

@@ -2,7 +2,7 @@ import type { GuestOperationDeclaration } from '../../../contract/operate/guest/
 import { guestOperationNames, guestOperations } from '../../../contract/operate/guest/guestVerbs.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { sendRemoval } from './sendRemoval.ts';
+import { sendDelete } from './sendRemoval.ts';
 
 /** Sends the calls of operations to Proxmox, restricted to an allowlist. */
 
@@ -10,16 +10,16 @@ import { sendRemoval } from './sendRemoval.ts';
 export type OperationCall =
   | { readonly path: string; readonly params: PveParams; readonly method?: 'PUT' }
   /** Path of the DELETE request. */
-  | { readonly removes: string };
+  | { readonly deletePath: string };
 
 type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
 
-/** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendRemoval}. */
-function guestCalls({ isRemoval, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
+/** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendDelete}. */
+function guestCalls({ isDelete: isRemoval, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
   if (isRemoval === true) return [];
-  return (typeof path === 'string' ? [path] : Object.values(path)).map((one) => [
+  return (typeof path === 'string' ? [path] : Object.values(path)).map((candidate) => [
     new RegExp(
-      `^${one.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
+      `^${candidate.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
     ),
     parameters,
   ]);
@@ -51,10 +51,10 @@ const allowed: readonly AllowedCall[] = [
  * allowed call destroys, overwrites or rolls back a guest. Rejects with `HttpFailure`.
  */
 export function sendOperationCall(cluster: IntentCluster, call: OperationCall): Promise<unknown> {
-  if ('removes' in call) return sendRemoval(cluster, call.removes);
+  if ('deletePath' in call) return sendDelete(cluster, call.deletePath);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);
-  if (!allowed.some(([form, known]) => form.test(path) && names.every((name) => known.includes(name))))
+  if (!allowed.some(([pattern, known]) => pattern.test(path) && names.every((name) => known.includes(name))))
     throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);
   return cluster.api.write(method, path, params);
 }

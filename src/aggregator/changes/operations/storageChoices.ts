@@ -22,26 +22,26 @@ export async function listStorages(
   neededBytes: number | null = null,
 ): Promise<OptionChoices> {
   const { storages } = await new ClusterProbe(api).facts();
-  const fit = storages
-    .filter((one) => one.node === node && one.available && one.content.includes(content))
+  const eligible = storages
+    .filter((candidate) => candidate.node === node && candidate.available && candidate.content.includes(content))
     .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1));
   return {
-    obstacle: fit.length === 0 ? noStorageFormats[content]({ node }) : null,
-    choices: fit.map(({ storage, freeBytes }) => {
+    obstacle: eligible.length === 0 ? noStorageFormats[content]({ node }) : null,
+    choices: eligible.map(({ storage, freeBytes }) => {
       // Only a warning, because a thin-provisioned disk may still fit.
-      const isShort = freeBytes !== null && neededBytes !== null && freeBytes < neededBytes;
+      const isTooSmall = freeBytes !== null && neededBytes !== null && freeBytes < neededBytes;
       return {
         value: storage,
         detail:
           freeBytes === null
             ? null
-            : isShort
+            : isTooSmall
               ? guestStepMessages.storageTooSmall({
                   free: formatBytes(freeBytes),
                   needed: formatBytes(neededBytes),
                 })
               : guestStepMessages.storageFree({ free: formatBytes(freeBytes) }),
-        is_doubtful: isShort,
+        is_doubtful: isTooSmall,
         obstacle: null,
       };
     }),

@@ -27,7 +27,7 @@ export interface SubjectName {
 }
 
 /** A type of subject, such as guests or nodes. */
-export interface SubjectKind<Of extends Subject> {
+export interface SubjectKind<Target extends Subject> {
   /** The permission required to operate on it. */
   readonly permission: Permission;
   /** Returns a label such as "guest 105"; `null` when the step identifies no subject. */
@@ -40,7 +40,7 @@ export interface SubjectKind<Of extends Subject> {
     api: ClusterApi,
     name: SubjectName,
     isOffline?: (node: string) => Promise<boolean>,
-  ): Promise<Of | null>;
+  ): Promise<Target | null>;
   /** Reads what the shared preconditions need to know about it. Rejects with `HttpFailure`. */
-  conditions?(subject: Of, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
+  conditions?(subject: Target, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
 }

@@ -1,6 +1,6 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import type { GivenUp } from '../tasks/haTasks.ts';
+import type { OperationFailure } from '../tasks/haTasks.ts';
 import type { OperationCall } from './sendVerb.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -13,7 +13,7 @@ export interface StepBlocker {
 }
 
 /** What the choices for an option depend on besides the subject. */
-export interface ChoiceQuestion {
+export interface ChoiceContext {
   readonly api: ClusterApi;
   /** Options that were chosen before this one. */
   readonly chosen: Readonly<Record<string, string>>;
@@ -46,33 +46,33 @@ export interface Progress {
 }
 
 /** An operation. The task runner sends and follows all of them alike; this is what differs. Methods reject with `HttpFailure`. */
-export interface Operation<Of extends Subject, Options> {
-  readonly on: SubjectKind<Of>;
+export interface Operation<Target extends Subject, Options> {
+  readonly subjectKind: SubjectKind<Target>;
   /** The message for success: "Started." */
-  done(options: Options): string;
+  successMessage(options: Options): string;
   /** The message when there was nothing to do. Default: the subject's state. */
-  already?(options: Options): string;
+  noOpMessage?(options: Options): string;
   /** Types of the tasks that the call starts; none if Proxmox does the work before it replies. */
   readonly taskTypes: readonly string[];
   /** Whether the subject is in the intended state. `sent` is `null` before the call. */
-  isSo(
-    subject: Of,
+  isInDesiredState(
+    subject: Target,
     options: Options,
     api: ClusterApi,
     sent: SentOperation | null,
   ): boolean | Promise<boolean>;
   /** Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does. */
   blocker(
-    subject: Of,
+    subject: Target,
     options: Options,
     api: ClusterApi,
   ): StepBlocker | null | Promise<StepBlocker | null>;
   /** Builds the call. */
-  call(subject: Of, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
+  call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
   /** Picks its own task among candidates after a lost reply. Default: the only candidate. */
   identify?(
     upids: readonly string[],
-    subject: Of,
+    subject: Target,
     options: Options,
     api: ClusterApi,
     sent: SentOperation,
@@ -81,22 +81,22 @@ export interface Operation<Of extends Subject, Options> {
    * Whether Proxmox has stored the request, for calls that store it before they reply. `false` proves that a call with a lost
    * reply was not accepted. `null`: this can no longer be determined.
    */
-  isNoted?(subject: Of, options: Options, sent: SentOperation): boolean | null;
+  isRecorded?(subject: Target, options: Options, sent: SentOperation): boolean | null;
   /** Whether HA, or another task, is still working toward the intended state; `null` if not. */
-  progress?(subject: Of, api: ClusterApi): Progress | null | Promise<Progress | null>;
+  progress?(subject: Target, api: ClusterApi): Progress | null | Promise<Progress | null>;
   /** Whether another operation has interrupted its task and is about to reach the same state. */
-  isOverruled?(subject: Of, api: ClusterApi): Promise<boolean>;
+  isOverruled?(subject: Target, api: ClusterApi): Promise<boolean>;
   /** Whether the intended state is safe to rely on yet. `first` is the subject when that state was first seen. */
-  isSettled?(subject: Of, first: Of, options: Options): boolean;
+  isSettled?(subject: Target, first: Target, options: Options): boolean;
   /** Why the intended state will not be reached any more; `null` while it may be. */
-  whyGivenUp?(
-    subject: Of,
+  findFailure?(
+    subject: Target,
     options: Options,
     api: ClusterApi,
     sent: SentOperation,
-  ): GivenUp | null | Promise<GivenUp | null>;
+  ): OperationFailure | null | Promise<OperationFailure | null>;
   /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */
-  wayOut?(subject: Of, options: Options, sent: SentOperation): string | null;
+  recoveryHint?(subject: Target, options: Options, sent: SentOperation): string | null;
   /** Whether the intended state is that the subject no longer exists. */
   readonly succeedsWhenGone?: boolean;
   /** Whether it leaves no state to check, so that its task alone decides. */
@@ -106,10 +106,10 @@ export interface Operation<Of extends Subject, Options> {
   /** Whether its task can be stopped without harm. */
   readonly isCancellable?: boolean;
   /** What a stopped task may leave behind, as a whole sentence. */
-  readonly afterCancel?: string;
+  readonly cancelHint?: string;
   /** Lists the possible values of options that are chosen from a list. */
   readonly choices?: Readonly<
-    Record<string, (subject: Of, question: ChoiceQuestion) => Promise<OptionChoices>>
+    Record<string, (subject: Target, context: ChoiceContext) => Promise<OptionChoices>>
   >;
   /** How long it may take after Proxmox accepted it. Default: the task runner's timeout. */
   readonly timeoutMs?: number;

@@ -20,11 +20,11 @@ import type { NodeOperation, NodeOperationOptions } from '../../../contract/oper
 import type { OperationName } from '../../../contract/operate/verbs.ts';
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
 import { guestOperation } from './guestVerb.ts';
-import type { OperatedGuest } from './operatedGuest.ts';
-import type { OperatedSection } from './operatedHaSection.ts';
-import type { OperatedHaStack } from './operatedHaStack.ts';
-import type { OperatedNode } from './operatedNode.ts';
-import type { OperatedResource } from './operatedResource.ts';
+import type { GuestSubject } from './operatedGuest.ts';
+import type { HaSectionSubject } from './operatedHaSection.ts';
+import type { HaStackSubject } from './operatedHaStack.ts';
+import type { NodeSubject } from './operatedNode.ts';
+import type { HaResourceSubject } from './operatedResource.ts';
 import type { Subject } from './subject.ts';
 import type { Operation } from './verb.ts';
 import { backup } from './verbs/backup.ts';
@@ -49,7 +49,7 @@ import { deleteSnapshot, snapshot } from './verbs/snapshots.ts';
 /** Maps operation names to their implementations. */
 
 /** Guest operations with live checks. The others run exactly as declared. */
-const guestTable: { readonly [Name in GuestOperation]?: Operation<OperatedGuest, GuestOperationOptions<Name>> } = {
+const guestTable: { readonly [Name in GuestOperation]?: Operation<GuestSubject, GuestOperationOptions<Name>> } = {
   start,
   resume,
   shutdown,
@@ -65,14 +65,14 @@ const guestTable: { readonly [Name in GuestOperation]?: Operation<OperatedGuest,
   move_disk: moveDisk,
 };
 
-const nodeTable: { readonly [Name in NodeOperation]: Operation<OperatedNode, NodeOperationOptions<Name>> } = {
+const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {
   reboot_node: rebootNode,
   shut_down_node: shutDownNode,
   wake_node: wakeNode,
 };
 
 const haResourceTable: {
-  readonly [Name in HaResourceOperation]: Operation<OperatedResource, HaResourceOperationOptions<Name>>;
+  readonly [Name in HaResourceOperation]: Operation<HaResourceSubject, HaResourceOperationOptions<Name>>;
 } = {
   add_to_ha: addToHa,
   remove_from_ha: removeFromHa,
@@ -82,13 +82,13 @@ const haResourceTable: {
   relocate_with_ha: relocateWithHa,
 };
 
-const haStackTable: { readonly [Name in HaStackOperation]: Operation<OperatedHaStack, HaStackOperationOptions<Name>> } = {
+const haStackTable: { readonly [Name in HaStackOperation]: Operation<HaStackSubject, HaStackOperationOptions<Name>> } = {
   arm_ha: armHa,
   disarm_ha: disarmHa,
 };
 
 const haGroupTable: {
-  readonly [Name in HaGroupOperation]: Operation<OperatedSection<PveHaGroup>, HaGroupOperationOptions<Name>>;
+  readonly [Name in HaGroupOperation]: Operation<HaSectionSubject<PveHaGroup>, HaGroupOperationOptions<Name>>;
 } = {
   create_ha_group: groupOperations.create,
   change_ha_group: groupOperations.change,
@@ -96,7 +96,7 @@ const haGroupTable: {
 };
 
 const haRuleTable: {
-  readonly [Name in HaRuleOperation]: Operation<OperatedSection<PveHaRule>, HaRuleOperationOptions<Name>>;
+  readonly [Name in HaRuleOperation]: Operation<HaSectionSubject<PveHaRule>, HaRuleOperationOptions<Name>>;
 } = {
   create_ha_rule: ruleOperations.create,
   change_ha_rule: ruleOperations.change,

@@ -2,7 +2,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
+import { isVmidFree } from '../probe/guestNumber.ts';
 
 /** Allocates VMIDs for clones. */
 
@@ -26,7 +26,7 @@ export class VmidAllocator {
       this.#reserved.add(id);
       let isFree = false;
       try {
-        isFree = await isNumberFree(api, vmid);
+        isFree = await isVmidFree(api, vmid);
       } finally {
         if (!isFree) this.#reserved.delete(id);
       }

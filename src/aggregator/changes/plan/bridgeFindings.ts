@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
@@ -15,7 +15,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
  * then fails to start.
  */
 export async function bridgeFindings(
-  { payload }: Pick<ReadDiff, 'payload'>,
+  { payload }: Pick<ParsedDiff, 'payload'>,
   node: string,
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {

@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -56,7 +56,7 @@ export function cloudInitFindings(
  * @param config the configuration after the change
  */
 export function driveFindings(
-  { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
+  { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   config: PveParams,
 ): PlanFinding[] {
   if (kind === 'lxc' || payload.cloud_init === undefined) return [];
@@ -75,7 +75,7 @@ const snippet = /^(user|network|vendor|meta)=(([A-Za-z][\w.-]*):snippets\/\S+)$/
  * to start. It lists snippets only for a token with `Datastore.Allocate` on the storage.
  */
 export async function snippetFindings(
-  { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
+  { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   node: string,
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {

@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
@@ -6,12 +6,12 @@ import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { fileFindings, type StorageLedger } from './storageFindings.ts';
+import { fileFindings, type StorageBudget } from './storageFindings.ts';
 
 export interface DiskContext {
   readonly probe: ClusterProbe;
   readonly facts: ClusterFacts;
-  readonly storage: StorageLedger;
+  readonly storage: StorageBudget;
 }
 
 /**
@@ -19,15 +19,15 @@ export interface DiskContext {
  * they may belong to another guest and would be destroyed with this one.
  */
 export async function newDiskFindings(
-  { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
+  { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   disk: DesiredDevice,
   { probe, facts, storage }: DiskContext,
 ): Promise<PlanFinding[]> {
   const field = disk.key === 'rootfs' ? 'rootfs' : 'disks';
   const content = kind === 'lxc' ? 'rootdir' : 'images';
   const { source } = disk;
-  const sized = parsePropertyString(disk.options).pairs.get('size');
-  if (sized !== undefined)
+  const sizeOption = parsePropertyString(disk.options).pairs.get('size');
+  if (sizeOption !== undefined)
     return [
       blocked('disk_size_misplaced', planFindingMessages.sizeOptionOnNewDisk({ disk: disk.key }), field),
     ];

@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { cloudInitParams } from '../guest/cloudInit.ts';
@@ -8,27 +8,27 @@ import { planFindingMessages } from './planFindingMessages.ts';
 /** Finds payload fields that would have no effect. */
 
 type Field = keyof GuestPayload;
-type Way = 'make' | 'clone' | 'update';
+type ChangeMode = 'make' | 'clone' | 'update';
 
-const always: readonly Field[] = [
+const commonFields: readonly Field[] = [
   ...(['vmid', 'node', 'name', 'hostname', 'description', 'cores', 'memory_mib', 'memory'] as const),
   ...(['disks', 'nics', 'tags', 'onboot'] as const),
 ];
 
 /** Fields that carry values in NetBox's representation. */
-const ofNetBox: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
+const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
 
 /** Further fields that take effect, by guest type and kind of change. */
-const applied: Readonly<Record<ReadDiff['kind'], Readonly<Record<Way, readonly Field[]>>>> = {
+const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> = {
   qemu: {
     make: ['storage', 'disk_gb', 'iso', 'cloud_init'],
     clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
-    update: ['storage', 'disk_gb', 'disk_total_mb', ...ofNetBox, 'cloud_init'],
+    update: ['storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, 'cloud_init'],
   },
   lxc: {
     make: ['swap', 'storage', 'disk_gb', 'ostemplate', 'rootfs', 'unprivileged', 'password', 'cloud_init'],
     clone: ['swap', 'template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb'],
-    update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...ofNetBox],
+    update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields],
   },
 };
 
@@ -53,9 +53,9 @@ export function fieldFindings({
   op,
   kind,
   payload,
-}: Pick<ReadDiff, 'op' | 'kind' | 'payload'>): PlanFinding[] {
+}: Pick<ParsedDiff, 'op' | 'kind' | 'payload'>): PlanFinding[] {
   if (op === 'delete') return [];
-  const way: Way = op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
+  const mode: ChangeMode = op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
   const ignored = (field: string, message: string): void => {
@@ -64,16 +64,16 @@ export function fieldFindings({
   const overridden = (field: Field, other: Field): void =>
     ignored(field, planFindingMessages.fieldOverridden({ field, other }));
   for (const field of Object.keys(payload) as Field[])
-    if (has(field) && !always.includes(field) && !applied[kind][way].includes(field))
-      ignored(field, noEffectFormats[kind][way]({ field }));
+    if (has(field) && !commonFields.includes(field) && !effectiveFields[kind][mode].includes(field))
+      ignored(field, noEffectFormats[kind][mode]({ field }));
 
-  const loses = (field: Field, other: Field): void => {
+  const checkConflict = (field: Field, other: Field): void => {
     if (has(field) && has(other) && payload[field] !== payload[other])
       ignored(field, planFindingMessages.fieldConflict({ field, other }));
   };
-  if (kind === 'lxc') loses('name', 'hostname');
-  else loses('hostname', 'name');
-  loses('memory', 'memory_mib');
+  if (kind === 'lxc') checkConflict('name', 'hostname');
+  else checkConflict('hostname', 'name');
+  checkConflict('memory', 'memory_mib');
   if (has('cpu_total') && has('cores')) overridden('cpu_total', 'cores');
   if (has('netbox_name') && (has('name') || has('hostname')))
     overridden('netbox_name', has('name') ? 'name' : 'hostname');
@@ -81,20 +81,20 @@ export function fieldFindings({
   if (has('notes_title') && has('description')) overridden('notes_title', 'description');
 
   // The default storage applies only to disks that specify no storage of their own.
-  const takesDefault = (payload.disks ?? []).some(
+  const usesDefaultStorage = (payload.disks ?? []).some(
     (disk) => disk.storage === undefined && (disk.size !== undefined || disk.size_gib !== undefined),
   );
   const isDefault =
-    takesDefault ||
-    (kind === 'qemu' && way === 'make' && has('disk_gb') && !has('disks')) ||
-    (kind === 'lxc' && way === 'make') ||
-    (way === 'clone' && payload.full_clone !== false);
-  if (has('storage') && applied[kind][way].includes('storage') && !isDefault)
+    usesDefaultStorage ||
+    (kind === 'qemu' && mode === 'make' && has('disk_gb') && !has('disks')) ||
+    (kind === 'lxc' && mode === 'make') ||
+    (mode === 'clone' && payload.full_clone !== false);
+  if (has('storage') && effectiveFields[kind][mode].includes('storage') && !isDefault)
     ignored('storage', planFindingMessages.storageUnused());
-  if (has('disk_gb') && applied[kind][way].includes('disk_gb')) {
+  if (has('disk_gb') && effectiveFields[kind][mode].includes('disk_gb')) {
     if (kind === 'qemu' && has('disks')) overridden('disk_gb', 'disks');
     if (kind === 'lxc' && has('rootfs')) overridden('disk_gb', 'rootfs');
-    else if (kind === 'lxc' && way === 'make' && !has('storage'))
+    else if (kind === 'lxc' && mode === 'make' && !has('storage'))
       findings.push(blocked('disk_without_storage', planFindingMessages.diskSizeWithoutStorage(), 'disk_gb'));
   }
   const network = payload.cloud_init?.network;

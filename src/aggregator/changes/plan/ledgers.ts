@@ -1,8 +1,8 @@
-import type { MemoryLedger } from './nodeFindings.ts';
-import type { StorageLedger } from './storageFindings.ts';
+import type { MemoryBudget } from './nodeFindings.ts';
+import type { StorageBudget } from './storageFindings.ts';
 
 /** The running totals of memory and storage that all changes of one plan share. */
-export interface PlanLedgers {
-  readonly memory: MemoryLedger;
-  readonly storage: StorageLedger;
+export interface PlanBudgets {
+  readonly memory: MemoryBudget;
+  readonly storage: StorageBudget;
 }

@@ -1,8 +1,8 @@
 import {
   type IntentDiff,
-  type ReadDiff,
-  readDiff,
-  type UnreadableDiff,
+  type ParsedDiff,
+  parseDiff,
+  type InvalidDiff,
 } from '../../../contract/intent/diff.ts';
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -15,20 +15,20 @@ import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
-import { blocked, decisive } from '../preflight/findings.ts';
+import { blocked, mostSevere } from '../preflight/findings.ts';
 import { privilegeFindings } from '../preflight/rightsFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { fieldFindings } from './fieldFindings.ts';
-import type { PlanLedgers } from './ledgers.ts';
+import type { PlanBudgets } from './ledgers.ts';
 import { mtuFindings } from './mtuFindings.ts';
-import { MemoryLedger } from './nodeFindings.ts';
+import { MemoryBudget } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
 import { prepareDelete } from './prepareDelete.ts';
 import { prepareUpdate } from './prepareUpdate.ts';
-import { StorageLedger } from './storageFindings.ts';
+import { StorageBudget } from './storageFindings.ts';
 
 /** Builds a plan by checking each requested change against the live cluster. */
 
@@ -47,7 +47,7 @@ export interface PlanContext {
 export interface PlannedChange {
   /** The diff as the client sent it. */
   readonly wire: IntentDiff;
-  readonly diff: ReadDiff | UnreadableDiff;
+  readonly diff: ParsedDiff | InvalidDiff;
   readonly prepared: PreparedChange;
   readonly verdict: PlanVerdict;
 }
@@ -65,10 +65,10 @@ export interface Plan {
 export async function makePlan(diffs: readonly IntentDiff[], context: PlanContext): Promise<Plan> {
   const { cluster, settings } = context;
   const probe = new ClusterProbe(cluster.api);
-  let read = diffs.map((diff, index) => readDiff(diff, index));
+  let parsed = diffs.map((diff, index) => parseDiff(diff, index));
   const blockers: PlanBlocker[] = [];
-  const gate = writeBlocker(settings, cluster);
-  if (gate !== null) blockers.push(gate);
+  const readOnlyBlocker = writeBlocker(settings, cluster);
+  if (readOnlyBlocker !== null) blockers.push(readOnlyBlocker);
   let quorate: boolean | null = null;
   let unreachable: string | null = null;
   try {
@@ -82,8 +82,8 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
             ? planFindingMessages.noQuorum({ cluster: cluster.key })
             : planFindingMessages.quorumUnknown({ cluster: cluster.key }),
       });
-    read = read.map((diff) => onItsNode(diff, facts));
-    warmUp(read, probe);
+    parsed = parsed.map((diff) => withResolvedNode(diff, facts));
+    prefetch(parsed, probe);
   } catch (error) {
     unreachable = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     blockers.push({
@@ -91,47 +91,47 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
       message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: unreachable })} ${changeServiceMessages.retryWhenReachable()}`,
     });
   }
-  const ledgers: PlanLedgers = { memory: new MemoryLedger(), storage: new StorageLedger() };
+  const budgets: PlanBudgets = { memory: new MemoryBudget(), storage: new StorageBudget() };
   const claimed = new Map<number, number>();
   const changes: PlannedChange[] = [];
-  for (const [index, diff] of read.entries()) {
+  for (const [index, diff] of parsed.entries()) {
     const wire = diffs[index];
     if (wire === undefined) break;
     // Sequential, so that storage and memory are counted in the order of the changes. The reads are already in
     // flight.
-    const prepared = await prepare(diff, probe, ledgers, context, claimed, unreachable);
+    const prepared = await prepare(diff, probe, budgets, context, claimed, unreachable);
     changes.push({ wire, diff, prepared, verdict: toVerdict(diff, prepared) });
   }
-  const ofDiffs = diffsHash(cluster.key, diffs);
+  const diffsDigest = diffsHash(cluster.key, diffs);
   return {
     changes,
     blockers,
     permitted: blockers.length === 0 && changes.every(({ verdict }) => verdict.verdict !== 'blocked'),
     quorate,
-    diffsHash: ofDiffs,
+    diffsHash: diffsDigest,
     hash: planHash(
-      ofDiffs,
-      changes.map((change) => seenOf(change)),
+      diffsDigest,
+      changes.map((change) => fingerprintOf(change)),
       quorate,
     ),
   };
 }
 
 /** Returns the fingerprint that must be unchanged when the change is applied: the live state and the verdict. */
-export function seenOf({ prepared, verdict }: PlannedChange): string {
-  return `${verdict.verdict === 'blocked' ? `blocked ${verdict.reason}` : 'open'} ${prepared.seen}`;
+export function fingerprintOf({ prepared, verdict }: PlannedChange): string {
+  return `${verdict.verdict === 'blocked' ? `blocked ${verdict.reason}` : 'open'} ${prepared.fingerprint}`;
 }
 
 /** Fills in the node of an existing guest. It can be omitted, because a VMID is unique within its cluster. */
-function onItsNode(diff: ReadDiff | UnreadableDiff, { guests }: ClusterFacts): ReadDiff | UnreadableDiff {
+function withResolvedNode(diff: ParsedDiff | InvalidDiff, { guests }: ClusterFacts): ParsedDiff | InvalidDiff {
   if ('problem' in diff || diff.payload.node !== '') return diff;
   return { ...diff, payload: { ...diff.payload, node: guests.get(diff.payload.vmid)?.node ?? '' } };
 }
 
 /** Starts all reads concurrently. */
-function warmUp(read: readonly (ReadDiff | UnreadableDiff)[], probe: ClusterProbe): void {
+function prefetch(parsed: readonly (ParsedDiff | InvalidDiff)[], probe: ClusterProbe): void {
   void probe.facts().then(({ guests }) => {
-    for (const diff of read) {
+    for (const diff of parsed) {
       if ('problem' in diff) continue;
       const { vmid, template_vmid: templateVmid, iso, ostemplate, node } = diff.payload;
       if (diff.op !== 'create') {
@@ -140,7 +140,7 @@ function warmUp(read: readonly (ReadDiff | UnreadableDiff)[], probe: ClusterProb
         if (diff.op === 'delete') void probe.guestConfig(node, diff.kind, vmid);
         else void probe.guestState(node, diff.kind, vmid);
       } else {
-        void probe.isNumberFree(vmid).catch(() => undefined);
+        void probe.isVmidFree(vmid).catch(() => undefined);
         const template = templateVmid === undefined ? undefined : guests.get(templateVmid);
         if (template?.node != null && templateVmid !== undefined)
           void probe.guestConfig(template.node, diff.kind, templateVmid);
@@ -153,9 +153,9 @@ function warmUp(read: readonly (ReadDiff | UnreadableDiff)[], probe: ClusterProb
 }
 
 async function prepare(
-  diff: ReadDiff | UnreadableDiff,
+  diff: ParsedDiff | InvalidDiff,
   probe: ClusterProbe,
-  ledgers: PlanLedgers,
+  budgets: PlanBudgets,
   context: PlanContext,
   claimed: Map<number, number>,
   unreachable: string | null,
@@ -168,20 +168,20 @@ async function prepare(
       null,
     );
   const { vmid, node } = diff.payload;
-  const before: PlanFinding[] = [];
+  const earlyFindings: PlanFinding[] = [];
   const permission = permissionFor(diff.op, diff.kind);
   if (!context.actor.has(permission))
-    before.push(blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })));
+    earlyFindings.push(blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })));
   const first = claimed.get(vmid);
   if (first === undefined) claimed.set(vmid, diff.index);
   else
-    before.push(
+    earlyFindings.push(
       blocked('vmid_twice', planFindingMessages.duplicateVmid({ position: first + 1, vmid }), 'vmid'),
     );
   if (unreachable !== null)
     return blockedChange(
       [
-        ...before,
+        ...earlyFindings,
         blocked(
           'cluster_unreachable',
           changeServiceMessages.clusterUnreadable({ cluster: context.cluster.key, error: unreachable }),
@@ -194,24 +194,24 @@ async function prepare(
   if (diff.op !== 'delete') {
     const devices = deviceFindings(diff);
     // No call can be prepared for an invalid device.
-    if (devices.length > 0) return blockedChange([...before, ...devices], 'devices', desiredName(diff), node);
-    before.push(...fieldFindings(diff), ...networkFindings(diff));
+    if (devices.length > 0) return blockedChange([...earlyFindings, ...devices], 'devices', desiredName(diff), node);
+    earlyFindings.push(...fieldFindings(diff), ...networkFindings(diff));
   }
-  const prepared = await prepareReadable(diff, probe, ledgers, context);
-  if (before.length === 0) return prepared;
+  const prepared = await prepareValid(diff, probe, budgets, context);
+  if (earlyFindings.length === 0) return prepared;
   return {
     ...prepared,
-    findings: [...before, ...prepared.findings],
+    findings: [...earlyFindings, ...prepared.findings],
     // A blocked field was not compared, so the change cannot count as a no-op.
-    isNoChange: prepared.isNoChange && before.every(({ verdict }) => verdict !== 'blocked'),
+    isNoChange: prepared.isNoChange && earlyFindings.every(({ verdict }) => verdict !== 'blocked'),
   };
 }
 
 /** Prepares a valid diff. A failed read blocks only the change that needs it, not the whole plan. */
-async function prepareReadable(
-  diff: ReadDiff,
+async function prepareValid(
+  diff: ParsedDiff,
   probe: ClusterProbe,
-  ledgers: PlanLedgers,
+  budgets: PlanBudgets,
   { settings: { warnPlaintextPassword }, openRequest }: PlanContext,
 ): Promise<PreparedChange> {
   const { vmid, node } = diff.payload;
@@ -221,13 +221,13 @@ async function prepareReadable(
     const prepared = await (diff.op === 'create' ? prepareCreate : prepareUpdate)(
       diff,
       probe,
-      ledgers,
+      budgets,
       warnPlaintextPassword,
     );
     const { findings, calls } = prepared;
-    const cards = await mtuFindings(diff.kind, calls, node, probe);
+    const mtuIssues = await mtuFindings(diff.kind, calls, node, probe);
     const privilegeIssues = await privilegeFindings(diff.kind, calls, probe);
-    return { ...prepared, findings: [...findings, ...cards, ...privilegeIssues] };
+    return { ...prepared, findings: [...findings, ...mtuIssues, ...privilegeIssues] };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     const message = planFindingMessages.dependencyUnreadable({ error: error.message });
@@ -235,8 +235,8 @@ async function prepareReadable(
   }
 }
 
-function toVerdict(diff: ReadDiff | UnreadableDiff, prepared: PreparedChange): PlanVerdict {
-  const worst = decisive(prepared.findings);
+function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): PlanVerdict {
+  const worst = mostSevere(prepared.findings);
   return {
     index: diff.index,
     netbox_id: diff.netboxId,

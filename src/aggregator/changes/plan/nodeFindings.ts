@@ -45,7 +45,7 @@ export function processorFindings(facts: ClusterFacts, node: string, config: Pve
  * Checks that new guests fit into a node's free memory, including earlier guests of the same plan. It only warns,
  * because a plan does not start guests.
  */
-export class MemoryLedger {
+export class MemoryBudget {
   readonly #plannedBytes = new Map<string, number>();
 
   add(facts: ClusterFacts, node: string, memoryMib: number): PlanFinding[] {
@@ -54,17 +54,17 @@ export class MemoryLedger {
     const found = facts.nodes.find(({ name }) => name === node);
     if (found?.memoryBytes == null || found.memoryUsedBytes === null)
       return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];
-    const left = found.memoryBytes - found.memoryUsedBytes - planned;
-    if (left < 0)
+    const freeBytes = found.memoryBytes - found.memoryUsedBytes - planned;
+    if (freeBytes < 0)
       return [
-        warning('memory_short', planFindingMessages.memoryShort({ node, gib: inGib(-left) }), 'memory_mib'),
+        warning('memory_short', planFindingMessages.memoryShort({ node, gib: formatGib(-freeBytes) }), 'memory_mib'),
       ];
-    return left < found.memoryBytes * 0.1
-      ? [warning('memory_tight', planFindingMessages.memoryTight({ node, gib: inGib(left) }), 'memory_mib')]
+    return freeBytes < found.memoryBytes * 0.1
+      ? [warning('memory_tight', planFindingMessages.memoryTight({ node, gib: formatGib(freeBytes) }), 'memory_mib')]
       : [];
   }
 }
 
-function inGib(bytes: number): string {
+function formatGib(bytes: number): string {
   return (bytes / 1024 ** 3).toFixed(1);
 }

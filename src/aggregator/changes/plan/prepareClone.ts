@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
@@ -6,12 +6,12 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
-import { gib } from '../guest/devices.ts';
-import { growCalls } from '../guest/growDisks.ts';
+import { parseGib } from '../guest/devices.ts';
+import { resizeCalls } from '../guest/growDisks.ts';
 import { memoryOf } from '../guest/guestChanges.ts';
 import { cloneParams, settingParams, desiredDisks } from '../guest/guestParams.ts';
 import { planDiskChange } from '../guest/liveDisk.ts';
-import { onceFindings } from '../guest/onlyOnce.ts';
+import { duplicateDeviceFindings } from '../guest/onlyOnce.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked } from '../preflight/findings.ts';
@@ -20,7 +20,7 @@ import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
 import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanLedgers } from './ledgers.ts';
+import type { PlanBudgets } from './ledgers.ts';
 import { processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { existingSettingFindings } from './standingSettings.ts';
@@ -31,7 +31,7 @@ import { tagFindings } from './tagFindings.ts';
 interface PreparedClone {
   readonly findings: readonly PlanFinding[];
   readonly calls: readonly PreparedCall[];
-  readonly settled: ReadDiff;
+  readonly resolved: ParsedDiff;
   /** All settings of the new guest, for display. */
   readonly params: PveParams;
   readonly templateDigest: string;
@@ -46,45 +46,45 @@ const cloudInitGib = 4 / 1024;
  * when the cluster cannot be read.
  */
 export async function prepareClone(
-  diff: ReadDiff,
+  diff: ParsedDiff,
   templateVmid: number,
   probe: ClusterProbe,
   facts: ClusterFacts,
-  ledgers: PlanLedgers,
+  budgets: PlanBudgets,
 ): Promise<PreparedClone> {
   const { kind, payload } = diff;
-  const none = (code: string, message: string): PreparedClone => ({
+  const blockedClone = (code: string, message: string): PreparedClone => ({
     findings: [blocked(code, message, 'template_vmid')],
     calls: [],
-    settled: diff,
+    resolved: diff,
     params: {},
     templateDigest: '',
   });
   const template = facts.guests.get(templateVmid);
   if (template === undefined)
-    return none('template_missing', planFindingMessages.templateMissing({ vmid: templateVmid }));
+    return blockedClone('template_missing', planFindingMessages.templateMissing({ vmid: templateVmid }));
   if (template.kind !== kind)
-    return none(
+    return blockedClone(
       'template_kind',
       (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
         vmid: templateVmid,
       }),
     );
   if (template.node === null)
-    return none('template_node_unknown', planFindingMessages.templateNodeUnknown({ vmid: templateVmid }));
+    return blockedClone('template_node_unknown', planFindingMessages.templateNodeUnknown({ vmid: templateVmid }));
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
   try {
     config = await probe.guestConfig(template.node, kind, templateVmid);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return none(
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    return blockedClone(
       'template_unreadable',
-      planFindingMessages.templateUnreadable({ vmid: templateVmid, error: why }),
+      planFindingMessages.templateUnreadable({ vmid: templateVmid, error: reason }),
     );
   }
   // The resource list lacks the template flag for a node that reports no metrics.
   if (!template.template && config.values.template !== '1')
-    return none('template_not_a_template', planFindingMessages.notATemplate({ vmid: templateVmid }));
+    return blockedClone('template_not_a_template', planFindingMessages.notATemplate({ vmid: templateVmid }));
   const findings: PlanFinding[] = [];
   const lock = config.values.lock ?? template.lock;
   if (lock !== null)
@@ -105,13 +105,13 @@ export async function prepareClone(
     );
   const inherited = memoryOf(config.values.memory ?? '');
   if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inherited))
-    findings.push(...ledgers.memory.add(facts, payload.node, inherited));
-  const isElsewhere = template.node !== payload.node;
+    findings.push(...budgets.memory.add(facts, payload.node, inherited));
+  const isOtherNode = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
-    facts.storages.some((one) => one.storage === storage && one.node === node && one.shared);
+    facts.storages.some((candidate) => candidate.storage === storage && candidate.node === node && candidate.shared);
   // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
   // target storage.
-  const checksSourceStorage = isElsewhere && (kind === 'qemu' || payload.storage === undefined);
+  const checksSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
   for (const [key, value] of checksSourceStorage ? Object.entries(config.values) : []) {
     const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
     const storage = volume?.includes(':') === true ? (volume.split(':', 1)[0] ?? '') : null;
@@ -130,7 +130,7 @@ export async function prepareClone(
         ),
       );
   }
-  if (isElsewhere && payload.storage !== undefined && !isShared(payload.storage, payload.node))
+  if (isOtherNode && payload.storage !== undefined && !isShared(payload.storage, payload.node))
     findings.push(
       blocked(
         'clone_target_not_shared',
@@ -143,7 +143,7 @@ export async function prepareClone(
       ),
     );
   // The template's node performs the copy.
-  else if (isElsewhere && payload.storage !== undefined && !isShared(payload.storage, template.node))
+  else if (isOtherNode && payload.storage !== undefined && !isShared(payload.storage, template.node))
     findings.push(
       blocked(
         'storage_unknown',
@@ -160,7 +160,7 @@ export async function prepareClone(
     const volume = /cloudinit/.test(value) ? parsePropertyString(value).head : null;
     if (volume !== null)
       findings.push(
-        ...ledgers.storage.add(
+        ...budgets.storage.add(
           facts,
           payload.node,
           (payload.full_clone === false ? undefined : payload.storage) ?? volume.split(':', 1)[0] ?? '',
@@ -176,28 +176,28 @@ export async function prepareClone(
     const storage = head?.split(':', 1)[0] ?? '';
     if (payload.full_clone !== false)
       findings.push(
-        ...ledgers.storage.add(
+        ...budgets.storage.add(
           facts,
           payload.node,
           payload.storage ?? storage,
           kind === 'lxc' ? 'rootdir' : 'images',
-          gib(pairs.get('size')),
+          parseGib(pairs.get('size')),
           'storage',
         ),
       );
   }
   const base = guestPath(template.node, kind, templateVmid);
   const after = settingParams(kind, payload);
-  const settled = withBootDisk(diff, config.values);
-  if (settled === null)
+  const resolved = withBootDisk(diff, config.values);
+  if (resolved === null)
     findings.push(
       blocked('disk_unclear', planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }), 'disk_gb'),
     );
-  const grown = new Map<string, number>();
-  for (const disk of desiredDisks(kind, settled?.payload ?? { ...payload, disk_gb: undefined })) {
+  const resized = new Map<string, number>();
+  for (const disk of desiredDisks(kind, resolved?.payload ?? { ...payload, disk_gb: undefined })) {
     const live = config.values[disk.key];
     if (live === undefined) {
-      findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: ledgers.storage })));
+      findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: budgets.storage })));
       after[disk.key] = disk.value;
       continue;
     }
@@ -205,15 +205,15 @@ export async function prepareClone(
       findings.push(
         blocked('disk_from_template', planFindingMessages.diskFromTemplate({ disk: disk.key }), 'disks'),
       );
-    const { findings: faults, growsToGib } = planDiskChange(disk, live);
-    findings.push(...faults);
-    if (growsToGib !== null) grown.set(disk.key, growsToGib);
+    const { findings: diskProblems, newSizeGib: growsToGib } = planDiskChange(disk, live);
+    findings.push(...diskProblems);
+    if (growsToGib !== null) resized.set(disk.key, growsToGib);
   }
-  const whole = { ...config.values, ...after };
+  const mergedConfig = { ...config.values, ...after };
   findings.push(
-    ...onceFindings(kind, whole),
-    ...driveFindings(diff, whole),
-    ...(kind === 'qemu' ? processorFindings(facts, payload.node, whole) : []),
+    ...duplicateDeviceFindings(kind, mergedConfig),
+    ...driveFindings(diff, mergedConfig),
+    ...(kind === 'qemu' ? processorFindings(facts, payload.node, mergedConfig) : []),
     ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
     ...existingSettingFindings(kind, planFindingMessages.template({ vmid: templateVmid }), config.values, after),
     ...(await tagFindings(config.values.tags, after.tags, probe)),
@@ -227,12 +227,12 @@ export async function prepareClone(
       path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
       params: after,
     });
-  calls.push(...growCalls({ node: payload.node, kind, vmid: payload.vmid }, grown));
-  const sizes = [...grown].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
+  calls.push(...resizeCalls({ node: payload.node, kind, vmid: payload.vmid }, resized));
+  const sizes = [...resized].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
   return {
     findings,
     calls,
-    settled: settled ?? diff,
+    resolved: resolved ?? diff,
     params: { ...cloneParams(diff), template: templateVmid, ...after, ...Object.fromEntries(sizes) },
     templateDigest: config.digest ?? JSON.stringify(config.values),
   };

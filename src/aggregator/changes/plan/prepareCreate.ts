@@ -1,7 +1,7 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { readable } from '../guest/guestChanges.ts';
+import { displayValue } from '../guest/guestChanges.ts';
 import {
   createLxcParams,
   createQemuParams,
@@ -9,14 +9,14 @@ import {
   desiredName,
   desiredRoot,
 } from '../guest/guestParams.ts';
-import { onceFindings } from '../guest/onlyOnce.ts';
+import { duplicateDeviceFindings } from '../guest/onlyOnce.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanLedgers } from './ledgers.ts';
+import type { PlanBudgets } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
@@ -25,9 +25,9 @@ import { tagFindings } from './tagFindings.ts';
 
 /** Checks a creation and prepares its calls. Rejects with `HttpFailure` when the cluster cannot be read. */
 export async function prepareCreate(
-  diff: ReadDiff,
+  diff: ParsedDiff,
   probe: ClusterProbe,
-  ledgers: PlanLedgers,
+  budgets: PlanBudgets,
   warnPlainPassword: boolean,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
@@ -48,7 +48,7 @@ export async function prepareCreate(
         'vmid',
       ),
     );
-  else if (!(await probe.isNumberFree(vmid)))
+  else if (!(await probe.isVmidFree(vmid)))
     findings.push(blocked('vmid_taken', planFindingMessages.vmidTakenByHiddenGuest({ vmid }), 'vmid'));
   findings.push(...nodeFindings(facts, node, true));
   if (name === null)
@@ -56,11 +56,11 @@ export async function prepareCreate(
       blocked('name_missing', planFindingMessages.nameMissing(), kind === 'lxc' ? 'hostname' : 'name'),
     );
   if (findings.some(({ verdict }) => verdict === 'blocked'))
-    return blockedChange(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
+    return blockedChange(findings, creationFingerprint(taken?.name ?? null, ''), name, node);
 
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const root = kind === 'lxc' && payload.template_vmid === undefined ? desiredRoot(payload) : null;
-  const context = { probe, facts, storage: ledgers.storage };
+  const context = { probe, facts, storage: budgets.storage };
   if (payload.template_vmid === undefined)
     for (const disk of [...(root === null ? [] : [root]), ...desiredDisks(kind, payload)])
       findings.push(...(await newDiskFindings(diff, disk, context)));
@@ -68,20 +68,20 @@ export async function prepareCreate(
     findings.push(...(await fileFindings(probe, facts, node, payload.iso, 'iso', 'iso')));
   findings.push(...(await bridgeFindings(diff, node, probe)), ...(await snippetFindings(diff, node, probe)));
   const memory = payload.memory_mib ?? payload.memory;
-  if (memory !== undefined) findings.push(...ledgers.memory.add(facts, node, memory));
+  if (memory !== undefined) findings.push(...budgets.memory.add(facts, node, memory));
 
   if (payload.template_vmid !== undefined) {
-    const clone = await prepareClone(diff, payload.template_vmid, probe, facts, ledgers);
+    const clone = await prepareClone(diff, payload.template_vmid, probe, facts, budgets);
     return {
       findings: [...findings, ...clone.findings],
       changes: changesOf({ ...clone.params }),
       ha: [],
       calls: clone.calls,
-      settled: clone.settled,
+      resolved: clone.resolved,
       isNoChange: false,
       name,
       node,
-      seen: seenOfCreation(null, clone.templateDigest),
+      fingerprint: creationFingerprint(null, clone.templateDigest),
     };
   }
   if (kind === 'lxc') {
@@ -95,7 +95,7 @@ export async function prepareCreate(
     const size = root === null ? defaultRootGib : null;
     if (payload.storage !== undefined || root === null)
       findings.push(
-        ...ledgers.storage.add(facts, node, payload.storage ?? 'local', 'rootdir', size, 'storage'),
+        ...budgets.storage.add(facts, node, payload.storage ?? 'local', 'rootdir', size, 'storage'),
       );
     if (payload.password !== undefined && warnPlainPassword)
       findings.push(
@@ -104,7 +104,7 @@ export async function prepareCreate(
   }
   const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload);
   findings.push(
-    ...onceFindings(kind, params),
+    ...duplicateDeviceFindings(kind, params),
     ...driveFindings(diff, params),
     ...(kind === 'qemu' ? processorFindings(facts, node, params) : []),
     ...(await tagFindings('', params.tags, probe)),
@@ -117,7 +117,7 @@ export async function prepareCreate(
     isNoChange: false,
     name,
     node,
-    seen: seenOfCreation(null, ''),
+    fingerprint: creationFingerprint(null, ''),
   };
 }
 
@@ -127,11 +127,11 @@ function changesOf(params: PveParams): PlanChange[] {
   return Object.entries(params).map(([key, value]) => ({
     key,
     before: null,
-    after: readable(key, String(value)),
+    after: displayValue(key, String(value)),
   }));
 }
 
 /** The JSON keys are part of stored plan fingerprints and must not change. */
-function seenOfCreation(existingName: string | null, templateDigest: string): string {
+function creationFingerprint(existingName: string | null, templateDigest: string): string {
   return JSON.stringify({ takenBy: existingName, templateDigest });
 }

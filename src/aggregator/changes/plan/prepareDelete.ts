@@ -1,15 +1,15 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
-import { actionOf, guardedActions, needOf } from '../approvals/actions/guardedActions.ts';
+import { actionOf, guardedActions, requiredPrivilegeOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
-import { lackFindings } from '../preflight/rightsFindings.ts';
+import { missingPrivilegeFindings } from '../preflight/rightsFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { neededBy } from '../probe/linkedClones.ts';
+import { linkedClonesText } from '../probe/linkedClones.ts';
 import { nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { findGuest } from './prepareUpdate.ts';
@@ -20,7 +20,7 @@ import { findGuest } from './prepareUpdate.ts';
  * @param open the guest's open request, if any
  */
 export async function prepareDelete(
-  diff: ReadDiff,
+  diff: ParsedDiff,
   probe: ClusterProbe,
   open: Pick<DeletionRecord, 'id' | 'action'> | null,
 ): Promise<PreparedChange> {
@@ -30,19 +30,19 @@ export async function prepareDelete(
   const { guest, node } = found;
   const { vmid } = diff.payload;
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
-  let now: Awaited<ReturnType<ClusterProbe['guestStatus']>>;
+  let current: Awaited<ReturnType<ClusterProbe['guestStatus']>>;
   try {
     // The resource list can be 10s old, so read the status from the guest itself.
-    [config, now] = await Promise.all([
+    [config, current] = await Promise.all([
       probe.guestConfig(node, diff.kind, vmid),
       probe.guestStatus(node, diff.kind, vmid),
     ]);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return blockedChange(
       [
         ...nodeFindings(facts, node, false),
-        blocked('guest_unreadable', planFindingMessages.guestUnreadable({ vmid, error: why })),
+        blocked('guest_unreadable', planFindingMessages.guestUnreadable({ vmid, error: reason })),
       ],
       'unreadable',
       guest.name,
@@ -60,7 +60,7 @@ export async function prepareDelete(
             planFindingMessages.otherRequestOpen({ vmid, action: actionOf(open).label, id: open.id }),
           ),
   ];
-  findings.push(...(await lackFindings([needOf(guardedActions.destroy, vmid)], probe)));
+  findings.push(...(await missingPrivilegeFindings([requiredPrivilegeOf(guardedActions.destroy, vmid)], probe)));
   if (config.values.protection === '1')
     findings.push(blocked('guest_protected', planFindingMessages.guestProtected({ vmid })));
   if (guest.template || config.values.template === '1') {
@@ -68,20 +68,20 @@ export async function prepareDelete(
     findings.push(
       clones.length === 0
         ? warning('guest_is_template', planFindingMessages.deletesTemplate({ vmid }))
-        : blocked('template_in_use', neededBy(vmid, clones)),
+        : blocked('template_in_use', linkedClonesText(vmid, clones)),
     );
   }
-  if (now.status !== 'stopped')
+  if (current.status !== 'stopped')
     findings.push(
       warning(
         'guest_not_stopped',
         planFindingMessages.stopBeforeDeletion({
           vmid,
-          status: now.status ?? changeServiceMessages.unknownState(),
+          status: current.status ?? changeServiceMessages.unknownState(),
         }),
       ),
     );
-  const lock = config.values.lock ?? now.lock;
+  const lock = config.values.lock ?? current.lock;
   if (lock !== null)
     findings.push(warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ vmid, lock })));
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
@@ -103,7 +103,7 @@ export async function prepareDelete(
     isNoChange: open?.action === 'destroy',
     name: shownName,
     node,
-    seen: JSON.stringify({
+    fingerprint: JSON.stringify({
       node,
       name,
       kind: guest.kind,

@@ -1,4 +1,4 @@
-import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
@@ -7,12 +7,12 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
-import { gib } from '../guest/devices.ts';
-import { growCalls } from '../guest/growDisks.ts';
-import { guestChanges, readable } from '../guest/guestChanges.ts';
+import { parseGib } from '../guest/devices.ts';
+import { resizeCalls } from '../guest/growDisks.ts';
+import { guestChanges, displayValue } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
-import { inGuestTerms } from '../guest/netBoxFields.ts';
-import { needsGuestOff } from '../guest/offlineKeys.ts';
+import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
+import { requiresStop } from '../guest/offlineKeys.ts';
 import { type PreparedChange, blockedChange } from '../guest/preparedChange.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked, warning } from '../preflight/findings.ts';
@@ -23,7 +23,7 @@ import type { GuestState } from '../probe/guestState.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import type { PlanLedgers } from './ledgers.ts';
+import type { PlanBudgets } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
@@ -35,7 +35,7 @@ import { tagFindings } from './tagFindings.ts';
 
 /** Finds the guest of a change, or returns a finding when it is missing or has another type or node. */
 export function findGuest(
-  diff: ReadDiff,
+  diff: ParsedDiff,
   facts: ClusterFacts,
 ): { readonly guest: GuestFacts; readonly node: string } | PlanFinding {
   const { vmid, node } = diff.payload;
@@ -63,9 +63,9 @@ export function findGuest(
 
 /** Checks an update and prepares its calls. It never stops a running guest. */
 export async function prepareUpdate(
-  requested: ReadDiff,
+  requested: ParsedDiff,
   probe: ClusterProbe,
-  ledgers: PlanLedgers,
+  budgets: PlanBudgets,
   warnPlainPassword: boolean,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
@@ -78,28 +78,28 @@ export async function prepareUpdate(
   try {
     state = await probe.guestState(node, kind, payload.vmid);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return blockedChange(
       [
         ...findings,
-        blocked('guest_unreadable', planFindingMessages.configUnreadable({ vmid: payload.vmid, error: why })),
+        blocked('guest_unreadable', planFindingMessages.configUnreadable({ vmid: payload.vmid, error: reason })),
       ],
       'unreadable',
       guest.name,
       node,
     );
   }
-  const own = inGuestTerms(requested, state.next, guest.cpus);
-  findings.push(...own.findings);
-  const diff = withBootDisk(own.diff, state.next);
+  const netBoxResolved = resolveNetBoxFields(requested, state.next, guest.cpus);
+  findings.push(...netBoxResolved.findings);
+  const diff = withBootDisk(netBoxResolved.diff, state.next);
   if (diff === null)
     findings.push(
       blocked('disk_unclear', planFindingMessages.diskAmbiguous({ vmid: payload.vmid }), 'disk_gb'),
     );
-  const settled = diff ?? { ...own.diff, payload: { ...own.diff.payload, disk_gb: undefined } };
+  const resolved = diff ?? { ...netBoxResolved.diff, payload: { ...netBoxResolved.diff.payload, disk_gb: undefined } };
   findings.push(
-    ...(await bridgeFindings(settled, node, probe)),
-    ...(await snippetFindings(settled, node, probe)),
+    ...(await bridgeFindings(resolved, node, probe)),
+    ...(await snippetFindings(resolved, node, probe)),
   );
   const lock = state.live.lock ?? guest.lock;
   if (lock !== null && lock !== undefined)
@@ -107,37 +107,37 @@ export async function prepareUpdate(
   if (guest.template)
     findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
-  const { changes, params, cleared, grown, findings: deviceFindings } = guestChanges(settled, state.next);
-  const waiting = waitingFor(settled, state);
+  const { changes, params, cleared, resized, findings: deviceFindings } = guestChanges(resolved, state.next);
+  const waiting = pendingKeysOf(resolved, state);
   findings.push(...deviceFindings);
-  const context = { probe, facts, storage: ledgers.storage };
-  const added = desiredDisks(kind, settled.payload).filter(({ key }) => state.next[key] === undefined);
-  for (const disk of added) findings.push(...(await newDiskFindings(settled, disk, context)));
+  const context = { probe, facts, storage: budgets.storage };
+  const added = desiredDisks(kind, resolved.payload).filter(({ key }) => state.next[key] === undefined);
+  for (const disk of added) findings.push(...(await newDiskFindings(resolved, disk, context)));
   findings.push(
     ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),
     ...(await tagFindings(state.live.tags, cleared.includes('tags') ? '' : params.tags, probe)),
   );
-  for (const [key, sizeGib] of grown) {
+  for (const [key, sizeGib] of resized) {
     const { head, pairs } = parsePropertyString(state.next[key] ?? '');
-    const more = sizeGib - (gib(pairs.get('size')) ?? 0);
+    const addedGib = sizeGib - (parseGib(pairs.get('size')) ?? 0);
     const content = kind === 'lxc' ? 'rootdir' : 'images';
-    findings.push(...ledgers.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, more, 'disks'));
+    findings.push(...budgets.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, addedGib, 'disks'));
   }
-  if (grown.size > 0 && guest.template)
+  if (resized.size > 0 && guest.template)
     findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskFixed(), 'disks'));
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
-    needsGuestOff(kind, key, state.live),
+    requiresStop(kind, key, state.live),
   );
   // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
-  const readStatus = () => statusNow(probe, node, kind, payload.vmid);
+  const readStatus = () => readCurrentStatus(probe, node, kind, payload.vmid);
   const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
-  const isOff = status === 'stopped';
+  const isStopped = status === 'stopped';
   // A running guest's memory is already counted in the node's usage.
   const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
-  if (isOff && memory !== null) findings.push(...ledgers.memory.add(facts, node, Number(memory)));
+  if (isStopped && memory !== null) findings.push(...budgets.memory.add(facts, node, Number(memory)));
   findings.push(
-    ...driveFindings(settled, { ...state.next, ...params }),
+    ...driveFindings(resolved, { ...state.next, ...params }),
     ...(kind === 'qemu' && params.cores !== undefined
       ? processorFindings(facts, node, { ...state.next, ...params })
       : []),
@@ -145,7 +145,7 @@ export async function prepareUpdate(
   findings.push(
     ...existingSettingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
   );
-  if (!isOff && offlineKeys.length > 0)
+  if (!isStopped && offlineKeys.length > 0)
     findings.push(
       blocked(
         'update_requires_vm_stop',
@@ -184,15 +184,15 @@ export async function prepareUpdate(
               ...(cleared.length === 0 ? {} : { cleared }),
             },
           ]),
-      ...growCalls({ node, kind, vmid: payload.vmid }, grown, state.next),
+      ...resizeCalls({ node, kind, vmid: payload.vmid }, resized, state.next),
     ],
-    settled,
+    resolved,
     isNoChange: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
     name: state.live.name ?? state.live.hostname ?? guest.name,
     node,
-    seen: JSON.stringify({
+    fingerprint: JSON.stringify({
       config: state.digest ?? state.next,
-      off: needsStatus ? isOff : null,
+      off: needsStatus ? isStopped : null,
       lock: lock ?? null,
       node,
     }),
@@ -200,7 +200,7 @@ export async function prepareUpdate(
 }
 
 /** Returns the desired settings that are already saved as pending. */
-function waitingFor(diff: ReadDiff, { live, next }: GuestState): string[] {
+function pendingKeysOf(diff: ParsedDiff, { live, next }: GuestState): string[] {
   const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
   return guestChanges(diff, live)
     .changes.map(({ key }) => key)
@@ -211,18 +211,18 @@ function waitingFor(diff: ReadDiff, { live, next }: GuestState): string[] {
 function withPending(change: PlanChange, { live, next }: GuestState): PlanChange {
   const { key, before } = change;
   if (live[key] === next[key]) return change;
-  const now = readable(key, live[key] ?? null) ?? changeServiceMessages.notSet();
+  const current = displayValue(key, live[key] ?? null) ?? changeServiceMessages.notSet();
   return {
     ...change,
     before: planFindingMessages.pendingValue({
-      current: now,
+      current,
       pending: before ?? changeServiceMessages.notSet(),
     }),
   };
 }
 
 /** Reads a guest's status; `null` when the request fails. */
-async function statusNow(
+async function readCurrentStatus(
   probe: ClusterProbe,
   node: string,
   kind: 'qemu' | 'lxc',

@@ -14,14 +14,14 @@ export async function replicationFindings(
   added: readonly DesiredDevice[],
   { probe, facts }: Pick<DiskContext, 'probe' | 'facts'>,
 ): Promise<PlanFinding[]> {
-  const alone = added.flatMap(({ key, source, options }) => {
-    if (source?.kind !== 'new' || isLeftOut(options)) return [];
+  const unreplicable = added.flatMap(({ key, source, options }) => {
+    if (source?.kind !== 'new' || isExcluded(options)) return [];
     const { storage } = source;
-    const found = facts.storages.find((one) => one.storage === storage && one.node === node);
+    const found = facts.storages.find((candidate) => candidate.storage === storage && candidate.node === node);
     return found === undefined || found.shared || found.type === 'zfspool' ? [] : [{ key, storage }];
   });
-  if (alone.length === 0 || !(await probe.replicated()).has(vmid)) return [];
-  return alone.map(({ key, storage }) =>
+  if (unreplicable.length === 0 || !(await probe.replicatedVmids()).has(vmid)) return [];
+  return unreplicable.map(({ key, storage }) =>
     blocked(
       'disk_not_replicable',
       planFindingMessages.notReplicable({ disk: key, vmid, storage: String(storage) }),
@@ -30,6 +30,6 @@ export async function replicationFindings(
   );
 }
 
-function isLeftOut(options: string): boolean {
+function isExcluded(options: string): boolean {
   return /^(?:0|no|off|false)$/i.test(parsePropertyString(options).pairs.get('replicate') ?? '');
 }

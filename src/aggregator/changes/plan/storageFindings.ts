@@ -15,7 +15,7 @@ const thinTypes: ReadonlySet<string> = new Set([
 ]);
 
 /** Tracks the space that a plan's new volumes need, to detect volumes that fit individually but not together. */
-export class StorageLedger {
+export class StorageBudget {
   readonly #plannedBytes = new Map<string, number>();
 
   /** Checks that a node has the storage, with the content type and enough space, and reserves that space. */
@@ -117,11 +117,11 @@ export async function fileFindings(
           ),
         ];
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return [
       blocked(
         'storage_unreadable',
-        planFindingMessages.filesUnreadable({ storage, node, error: why }),
+        planFindingMessages.filesUnreadable({ storage, node, error: reason }),
         field,
       ),
     ];

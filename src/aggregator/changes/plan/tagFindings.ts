@@ -1,5 +1,5 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { tagsIn } from '../guest/tags.ts';
+import { parseTags } from '../guest/tags.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -17,14 +17,14 @@ export async function tagFindings(
   probe: Pick<ClusterProbe, 'tagRules'>,
 ): Promise<PlanFinding[]> {
   if (after === undefined) return [];
-  const now = tagsIn(before ?? '');
-  const desired = tagsIn(String(after));
+  const current = parseTags(before ?? '');
+  const desired = parseTags(String(after));
   const changed = [
-    ...now.filter((tag) => !desired.includes(tag)),
-    ...desired.filter((tag) => !now.includes(tag)),
+    ...current.filter((tag) => !desired.includes(tag)),
+    ...desired.filter((tag) => !current.includes(tag)),
   ];
   if (changed.length === 0) return [];
-  const { isFree, registered, allowed, isAdministrator } = await probe.tagRules();
+  const { allowsAnyTag: isFree, registered, allowed, isAdministrator } = await probe.tagRules();
   const forbidden = isAdministrator
     ? []
     : changed.filter((tag) => !allowed.has(tag) && (!isFree || registered.has(tag)));

@@ -25,7 +25,7 @@ export function note(code: string, message: string, field: string | null = null)
 const weight: Readonly<Record<Verdict, number>> = { permitted: 0, warning: 1, unknown: 2, blocked: 2 };
 
 /** Returns the first of the most severe findings, or `null` when there are only notes. */
-export function decisive(findings: readonly PlanFinding[]): PlanFinding | null {
+export function mostSevere(findings: readonly PlanFinding[]): PlanFinding | null {
   let worst: PlanFinding | null = null;
   for (const finding of findings)
     if (weight[finding.verdict] > weight[worst?.verdict ?? 'permitted']) worst = finding;

@@ -54,21 +54,21 @@ export async function haConsequencesOfDeletion(
   for (const rule of ha.rules) {
     const members = splitList(rule.resources);
     if (!members.includes(sid)) continue;
-    const left = members.length - 1;
+    const remaining = members.length - 1;
     const needed = rule.type === 'resource-affinity' ? 2 : 1;
     consequences.push(
-      left === 0
+      remaining === 0
         ? emptyRule(rule.rule, await probe.deletesEmptyRules(node))
         : {
             subject: 'rule',
             id: rule.rule,
             effect: 'changed',
             ...haMessageFields(
-              left < needed
-                ? preflightMessages.ruleIneffective.message({ rule: rule.rule, remaining: left })
+              remaining < needed
+                ? preflightMessages.ruleIneffective.message({ rule: rule.rule, remaining })
                 : preflightMessages.ruleReduced.message({
                     rule: rule.rule,
-                    remaining: left,
+                    remaining,
                     total: members.length,
                   }),
             ),

@@ -13,10 +13,10 @@ import { preflightMessages } from './preflightMessages.ts';
 type Kind = 'qemu' | 'lxc';
 
 /** A requirement that is met by any of these privileges on any of these paths. */
-export interface Need {
+export interface PrivilegeRequirement {
   readonly privileges: readonly string[];
   readonly paths: readonly [string, ...string[]];
-  readonly what: string;
+  readonly purpose: string;
 }
 
 /** Parameters of a creation that are not guest settings. */
@@ -48,31 +48,31 @@ export async function privilegeFindings(
   calls: readonly PreparedCall[],
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  const needs = calls.flatMap((call) => needsOf(kind, call));
+  const requirements = calls.flatMap((call) => requirementsOf(kind, call));
   const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
   if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
-    needs.push({
+    requirements.push({
       privileges: ['Sys.Modify'],
       paths: ['/'],
-      what: preflightMessages.forPrivilegedContainer(),
+      purpose: preflightMessages.forPrivilegedContainer(),
     });
-  return lackFindings(needs, probe);
+  return missingPrivilegeFindings(requirements, probe);
 }
 
 /** Returns findings for the unmet requirements; none when the token's privileges cannot be read. */
-export async function lackFindings(needs: readonly Need[], probe: ClusterProbe): Promise<PlanFinding[]> {
-  const privilegesByPath = needs.length === 0 ? null : await probe.privileges();
+export async function missingPrivilegeFindings(requirements: readonly PrivilegeRequirement[], probe: ClusterProbe): Promise<PlanFinding[]> {
+  const privilegesByPath = requirements.length === 0 ? null : await probe.privileges();
   if (privilegesByPath === null) return [];
   const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
-  for (const { privileges, paths, what } of needs) {
-    if (paths.some((path) => privileges.some((privilege) => mayUse(privilegesByPath, path, privilege)))) continue;
+  for (const { privileges, paths, purpose } of requirements) {
+    if (paths.some((path) => privileges.some((privilege) => hasPrivilege(privilegesByPath, path, privilege)))) continue;
     const key = [paths[0], ...privileges].join();
     const entry = missing.get(key) ?? {
       privileges: privileges.join(' or '),
       path: paths[0],
       purposes: new Set<string>(),
     };
-    entry.purposes.add(what);
+    entry.purposes.add(purpose);
     missing.set(key, entry);
   }
   return [...missing.values()].map(({ privileges, path, purposes }) =>
@@ -83,20 +83,20 @@ export async function lackFindings(needs: readonly Need[], probe: ClusterProbe):
   );
 }
 
-function needsOf(kind: Kind, { path, params, cleared = [], existingConfig = {} }: PreparedCall): Need[] {
+function requirementsOf(kind: Kind, { path, params, cleared = [], existingConfig = {} }: PreparedCall): PrivilegeRequirement[] {
   const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
-  const onGuest = (what: string, ...privileges: string[]): Need => ({
+  const onGuest = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
     privileges,
     paths: [`/vms/${vmid}`],
-    what,
+    purpose,
   });
-  const ofSetting = (key: string, value: string): Need[] => {
+  const settingRequirements = (key: string, value: string): PrivilegeRequirement[] => {
     // Replacing a network device also needs the privilege for its current bridge.
     if (isNicKey(key))
       return [
         onGuest(key, 'VM.Config.Network'),
-        ...useOfBridge(key, value),
-        ...useOfBridge(key, existingConfig[key] ?? ''),
+        ...bridgeRequirements(key, value),
+        ...bridgeRequirements(key, existingConfig[key] ?? ''),
       ];
     if (!isDiskKey(kind, key))
       return [
@@ -107,14 +107,14 @@ function needsOf(kind: Kind, { path, params, cleared = [], existingConfig = {} }
     return [
       // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
       ...(source?.kind === 'cloudinit' ? [] : [onGuest(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
-      ...(source?.kind === 'new' && source.storage !== null ? [spaceOn(source.storage, key)] : []),
+      ...(source?.kind === 'new' && source.storage !== null ? [spaceRequirement(source.storage, key)] : []),
     ];
   };
   switch (call) {
     case 'resize':
       return [
         onGuest(String(params.disk), 'VM.Config.Disk'),
-        ...Object.entries(existingConfig).flatMap(([key, value]) => spaceForDisk(kind, key, value, undefined)),
+        ...Object.entries(existingConfig).flatMap(([key, value]) => diskSpaceRequirements(kind, key, value, undefined)),
       ];
     case 'clone':
       return [
@@ -122,68 +122,68 @@ function needsOf(kind: Kind, { path, params, cleared = [], existingConfig = {} }
         {
           privileges: ['VM.Allocate'],
           paths: [`/vms/${params.newid}`],
-          what: preflightMessages.forNewGuest(),
+          purpose: preflightMessages.forNewGuest(),
         },
         ...Object.entries(existingConfig).flatMap(([key, value]) =>
-          isNicKey(key) ? useOfBridge(key, value) : spaceForDisk(kind, key, value, params.storage),
+          isNicKey(key) ? bridgeRequirements(key, value) : diskSpaceRequirements(kind, key, value, params.storage),
         ),
       ];
     default: {
       // A new container always gets a root volume, even if none is specified.
-      const hasUsualRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
+      const hasDefaultRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
       return [
         ...(call === 'create' ? [onGuest(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
-        ...(hasUsualRoot ? ofSetting('rootfs', `${params.storage ?? 'local'}:4`) : []),
+        ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))
           .filter(([key]) => !notSettings.has(key))
-          .flatMap(([key, value]) => ofSetting(key, String(value))),
+          .flatMap(([key, value]) => settingRequirements(key, String(value))),
       ];
     }
   }
 }
 
 /** Since Proxmox VE 8, an interface needs SDN.Use on its bridge or on its VLAN of that bridge. */
-function useOfBridge(what: string, card: string): Need[] {
-  const { pairs } = parsePropertyString(card);
+function bridgeRequirements(purpose: string, nic: string): PrivilegeRequirement[] {
+  const { pairs } = parsePropertyString(nic);
   const [bridge, tag] = [pairs.get('bridge'), pairs.get('tag')];
   if (bridge === undefined) return [];
   const path = `/sdn/zones/localnetwork/${bridge}`;
-  const paths: Need['paths'] = tag === undefined ? [path] : [path, `${path}/${tag}`];
-  return [{ privileges: ['SDN.Use'], paths, what }];
+  const paths: PrivilegeRequirement['paths'] = tag === undefined ? [path] : [path, `${path}/${tag}`];
+  return [{ privileges: ['SDN.Use'], paths, purpose }];
 }
 
 /**
  * Cloning or resizing a disk allocates space on the disk's own storage, unless a target storage is given. This also
  * applies to linked clones.
  */
-function spaceForDisk(kind: Kind, key: string, disk: string, storage: unknown): Need[] {
+function diskSpaceRequirements(kind: Kind, key: string, disk: string, storage: unknown): PrivilegeRequirement[] {
   const { head, pairs } = parsePropertyString(disk);
   const volid = head ?? pairs.get('file') ?? pairs.get('volume') ?? '';
   const isCopied = pairs.get('media') !== 'cdrom' || /-cloudinit(?:\.\w+)?$/.test(volid);
   return isDiskKey(kind, key) && isCopied && /^[^/:]+:/.test(volid)
-    ? [spaceOn(String(storage ?? volid.split(':', 1)[0]), key)]
+    ? [spaceRequirement(String(storage ?? volid.split(':', 1)[0]), key)]
     : [];
 }
 
-function spaceOn(storage: string, what: string): Need {
-  return { privileges: ['Datastore.AllocateSpace'], paths: [`/storage/${storage}`], what };
+function spaceRequirement(storage: string, purpose: string): PrivilegeRequirement {
+  return { privileges: ['Datastore.AllocateSpace'], paths: [`/storage/${storage}`], purpose };
 }
 
 /**
  * Returns whether the token has a privilege on a path. Proxmox lists only paths with an ACL; privileges that
  * propagate apply below them.
  */
-function mayUse(privilegesByPath: PvePermissions, path: string, privilege: string): boolean {
+function hasPrivilege(privilegesByPath: PvePermissions, path: string, privilege: string): boolean {
   // The bridge may be a VNet in another zone, and its zone is not known here.
-  if (privilege === 'SDN.Use' && [...privilegesByPath].some(([at, given]) => isOtherZone(at) && given.has(privilege)))
+  if (privilege === 'SDN.Use' && [...privilegesByPath].some(([at, granted]) => isOtherZone(at) && granted.has(privilege)))
     return true;
   const own = privilegesByPath.get(path);
   if (own !== undefined) return own.has(privilege);
-  for (let above = path; above !== ''; ) {
-    above = above.slice(0, above.lastIndexOf('/'));
-    const given = privilegesByPath.get(above);
-    if (given !== undefined) return given.get(privilege) === true;
+  for (let parent = path; parent !== ''; ) {
+    parent = parent.slice(0, parent.lastIndexOf('/'));
+    const granted = privilegesByPath.get(parent);
+    if (granted !== undefined) return granted.get(privilege) === true;
   }
   // No listed path decides this, so leave the check to Proxmox.
   return true;

@@ -9,8 +9,8 @@ import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isOnZfs, toClusterFacts } from './clusterFacts.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
-import { isNumberFree } from './guestNumber.ts';
-import { canDo, type GuestState, readGuestState, readGuestStatus } from './guestState.ts';
+import { isVmidFree } from './guestNumber.ts';
+import { supportsFeature, type GuestState, readGuestState, readGuestStatus } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
 
@@ -30,7 +30,7 @@ export interface StorageFile {
 
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
 const packageRow = z.object({ Package: pveText, OldVersion: pveText });
-const versionAnswer = z.object({ version: pveText });
+const versionResponse = z.object({ version: pveText });
 const bridgeRow = z.object({ iface: z.string().min(1) });
 const configSchema = z.record(z.string(), z.unknown());
 
@@ -83,8 +83,8 @@ export class ClusterProbe {
   }
 
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
-  isNumberFree(vmid: number): Promise<boolean> {
-    return this.#once(`number ${vmid}`, () => isNumberFree(this.#api, vmid));
+  isVmidFree(vmid: number): Promise<boolean> {
+    return this.#once(`number ${vmid}`, () => isVmidFree(this.#api, vmid));
   }
 
   /**
@@ -110,7 +110,7 @@ export class ClusterProbe {
 
   /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
   canClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
-    return this.#once(`clone ${node} ${kind} ${vmid}`, () => canDo(this.#api, 'clone', { node, kind, vmid }));
+    return this.#once(`clone ${node} ${kind} ${vmid}`, () => supportsFeature(this.#api, 'clone', { node, kind, vmid }));
   }
 
   /** See {@link linkedClones}. */
@@ -119,7 +119,7 @@ export class ClusterProbe {
   }
 
   /** Returns the VMIDs that have a replication job. Rejects with `HttpFailure`. */
-  replicated(): Promise<ReadonlySet<number>> {
+  replicatedVmids(): Promise<ReadonlySet<number>> {
     return this.#once('replication', async () => {
       const jobs = readReplications(await this.#api.get('/cluster/replication'));
       return new Set(jobs?.map(({ guest }) => guest));
@@ -133,8 +133,8 @@ export class ClusterProbe {
 
   /** Returns the major version of Proxmox VE on the answering node; `null` when it cannot be read. */
   async majorVersion(): Promise<number | null> {
-    const answer = await this.#once('version', () => this.#optional('/version'));
-    const major = Number.parseInt(versionAnswer.safeParse(answer).data?.version ?? '', 10);
+    const response = await this.#once('version', () => this.#optional('/version'));
+    const major = Number.parseInt(versionResponse.safeParse(response).data?.version ?? '', 10);
     return Number.isNaN(major) ? null : major;
   }
 

@@ -7,7 +7,7 @@ import { clusterProbeMessages } from './clusterProbeMessages.ts';
  * invalid rows are dropped and Proxmox omits guests that the token cannot see. `/cluster/nextid` considers all
  * guests. Rejects with `HttpFailure` when the answer is unknown.
  */
-export async function isNumberFree(api: Pick<ClusterApi, 'get'>, vmid: number): Promise<boolean> {
+export async function isVmidFree(api: Pick<ClusterApi, 'get'>, vmid: number): Promise<boolean> {
   try {
     const free = await api.get(`/cluster/nextid?vmid=${vmid}`);
     if (String(free) === String(vmid)) return true;

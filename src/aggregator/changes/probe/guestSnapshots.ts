@@ -3,7 +3,7 @@ import { type PveSnapshot, parseSnapshots } from '../../../pve/guestSnapshots.ts
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
-interface GuestPlace {
+interface GuestLocation {
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';
   readonly vmid: number;
@@ -12,7 +12,7 @@ interface GuestPlace {
 /** Reads the snapshots of a guest. Rejects with `HttpFailure`. */
 export async function readSnapshots(
   api: ClusterApi,
-  { node, kind, vmid }: GuestPlace,
+  { node, kind, vmid }: GuestLocation,
 ): Promise<readonly PveSnapshot[]> {
   const snapshots = parseSnapshots(await api.get(`${guestPath(node, kind, vmid)}/snapshot`));
   if (snapshots === null)

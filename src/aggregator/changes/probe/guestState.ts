@@ -6,7 +6,7 @@ import { type PendingConfig, parsePending } from '../../../pve/guestPending.ts';
 import { pveFlag } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
-import { isNumberFree } from './guestNumber.ts';
+import { isVmidFree } from './guestNumber.ts';
 
 /** Reads the location, status and configuration of a single guest. */
 
@@ -42,7 +42,7 @@ export async function locateGuest(
 ): Promise<(PveGuestRow & { readonly node: string }) | null> {
   const row = await findGuest(api, vmid);
   if (row?.node != null) return { ...row, node: row.node };
-  if (row === null && (await isNumberFree(api, vmid))) return null;
+  if (row === null && (await isVmidFree(api, vmid))) return null;
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
 }
 
@@ -61,20 +61,20 @@ export async function readGuestStatus(
   throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidGuestStatus({ kind, vmid }));
 }
 
-const featureAnswer = z.object({ hasFeature: pveFlag });
+const featureResponse = z.object({ hasFeature: pveFlag });
 
 /**
  * Returns whether a guest's storages support a feature; `null` when Proxmox does not report it, which leaves the
  * check to the task.
  */
-export async function canDo(
+export async function supportsFeature(
   api: ClusterApi,
   feature: 'clone' | 'snapshot',
   { node, kind, vmid }: { readonly node: string; readonly kind: 'qemu' | 'lxc'; readonly vmid: number },
 ): Promise<boolean | null> {
   try {
-    const answer = await api.get(`${guestPath(node, kind, vmid)}/feature?feature=${feature}`);
-    return featureAnswer.safeParse(answer).data?.hasFeature ?? null;
+    const response = await api.get(`${guestPath(node, kind, vmid)}/feature?feature=${feature}`);
+    return featureResponse.safeParse(response).data?.hasFeature ?? null;
   } catch (error) {
     if (error instanceof HttpFailure) return null;
     throw error;

@@ -30,8 +30,8 @@ export async function linkedClones(
   const found = new Set<number>();
   for (const storage of storages)
     try {
-      const place = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}`;
-      const data = await api.get(`${place}/content?content=${kind === 'lxc' ? 'rootdir' : 'images'}`);
+      const storagePath = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}`;
+      const data = await api.get(`${storagePath}/content?content=${kind === 'lxc' ? 'rootdir' : 'images'}`);
       for (const { volid } of parsePveRows(contentRow, Array.isArray(data) ? data : []).rows) {
         const clone = linked.exec(volid)?.[1];
         if (clone !== undefined) found.add(Number(clone));
@@ -44,6 +44,6 @@ export async function linkedClones(
 }
 
 /** Explains that a template cannot be deleted while it has linked clones. */
-export function neededBy(vmid: number, clones: readonly number[]): string {
+export function linkedClonesText(vmid: number, clones: readonly number[]): string {
   return changeServiceMessages.templateHasClones({ vmid, clones: clones.join(', ') });
 }

@@ -1,13 +1,13 @@
 import { parsePermissions } from '../../../pve/permissions.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isRow, type RawRow } from '../../../pve/values.ts';
-import { tagsIn } from '../guest/tags.ts';
+import { parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
 /** The tag restrictions that the datacenter options impose on a token. */
 export interface TagRules {
   /** Whether the token may set tags that are not listed. */
-  readonly isFree: boolean;
+  readonly allowsAnyTag: boolean;
   /** Tags that are reserved for administrators. */
   readonly registered: ReadonlySet<string>;
   /** Tags that the token may always set. */
@@ -21,22 +21,22 @@ export async function readTagRules(api: Pick<ClusterApi, 'get'>): Promise<TagRul
   const data = await api.get('/cluster/options');
   const options: RawRow = isRow(data) ? data : {};
   const access = options['user-tag-access'];
-  const who = isRow(access)
+  const policy = isRow(access)
     ? access['user-allow']
     : parsePropertyString(String(access ?? '')).pairs.get('user-allow');
-  const isFree = who === undefined || who === 'free';
-  const registered = listed(options['registered-tags']);
+  const allowsAnyTag = policy === undefined || policy === 'free';
+  const registered = parseTagSet(options['registered-tags']);
   const permissions =
-    isFree && registered.size === 0 ? null : parsePermissions(await api.get('/access/permissions'));
+    allowsAnyTag && registered.size === 0 ? null : parsePermissions(await api.get('/access/permissions'));
   return {
-    isFree,
+    allowsAnyTag,
     registered,
-    allowed: listed(options['allowed-tags']),
+    allowed: parseTagSet(options['allowed-tags']),
     isAdministrator: permissions?.get('/')?.has('Sys.Modify') === true,
   };
 }
 
 /** Parses tags given as an array or as a configuration string. */
-function listed(value: unknown): ReadonlySet<string> {
-  return new Set(Array.isArray(value) ? value.map(String) : typeof value === 'string' ? tagsIn(value) : []);
+function parseTagSet(value: unknown): ReadonlySet<string> {
+  return new Set(Array.isArray(value) ? value.map(String) : typeof value === 'string' ? parseTags(value) : []);
 }

@@ -6,13 +6,13 @@ import type { RunItemRecord } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { ChangeResult } from '../judgeOutcome.ts';
 import type { RunControl } from './runEngine.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Executes run items under an audit log entry. */
 
-export interface JournaledItemOptions extends Pick<RunControl, 'patiently' | 'save'> {
+export interface AuditedItemOptions extends Pick<RunControl, 'patiently' | 'save'> {
   readonly journal: AuditJournal;
   readonly actor: IntentActor;
   readonly cluster: IntentCluster;
@@ -21,7 +21,7 @@ export interface JournaledItemOptions extends Pick<RunControl, 'patiently' | 'sa
 }
 
 /** The fields that describe an item in the audit log. */
-export interface ItemDeed {
+export interface ItemAuditFields {
   readonly action: string;
   readonly target: string;
   readonly details: Readonly<Record<string, unknown>>;
@@ -31,7 +31,7 @@ export interface ItemDeed {
 export type OnTask = (upid: string, progress: number | null) => Promise<void>;
 
 /** Returns an item as finished, with secrets removed from its message. */
-export function endItem(
+export function finishItem(
   item: RunItemRecord,
   clock: Clock,
   status: RunItemRecord['status'],
@@ -68,34 +68,34 @@ export function completionOf({ status, upid, outcome, message }: RunItemRecord):
  * Runs the work of an item between the start and the completion of its audit log entry. Nothing is sent if the entry
  * cannot be written.
  */
-export async function doJournaled(
-  begun: RunItemRecord,
-  { details, ...deed }: ItemDeed,
-  options: JournaledItemOptions,
-  work: (onTask: OnTask, update: (patch: Partial<RunItemRecord>) => Promise<void>) => Promise<ChangeEnd>,
+export async function runAudited(
+  started: RunItemRecord,
+  { details, ...auditFields }: ItemAuditFields,
+  options: AuditedItemOptions,
+  work: (onTask: OnTask, update: (patch: Partial<RunItemRecord>) => Promise<void>) => Promise<ChangeResult>,
 ): Promise<RunItemRecord> {
-  const { journal, actor, cluster, runUuid, clock, patiently, save } = options;
+  const { journal, actor, cluster, runUuid, clock, withStoreRetry, save } = options;
   let entry: string;
   try {
     const action = {
-      ...deed,
+      ...auditFields,
       entryId: randomUUID(),
       actor: actor.actor,
       keyId: actor.keyId,
       cluster: cluster.key,
       details: { ...details, run_uuid: runUuid },
     };
-    entry = await patiently(() => journal.begin(action));
+    entry = await withStoreRetry(() => journal.begin(action));
   } catch {
-    return endItem(
-      begun,
+    return finishItem(
+      started,
       clock,
       'failed',
       'journal_unavailable',
       changeServiceMessages.auditLogUnavailable(),
     );
   }
-  let item: RunItemRecord = { ...begun, audit_entry_id: entry };
+  let item: RunItemRecord = { ...started, audit_entry_id: entry };
   await save(item);
   const update = (patch: Partial<RunItemRecord>): Promise<void> => {
     item = { ...item, ...patch };
@@ -105,11 +105,11 @@ export async function doJournaled(
     if (item.upid !== upid || item.progress !== progress) await update({ upid, progress });
   };
   const { status, reason, message, outcome } = await work(onTask, update);
-  const ended = { ...endItem(item, clock, status, reason, message), outcome };
+  const finished = { ...finishItem(item, clock, status, reason, message), outcome };
   try {
-    await patiently(() => journal.complete(entry, completionOf(ended)));
+    await withStoreRetry(() => journal.complete(entry, completionOf(finished)));
   } catch {
-    return { ...ended, message: `${ended.message} ${runEngineMessages.auditEntryIncomplete()}` };
+    return { ...finished, message: `${finished.message} ${runEngineMessages.auditEntryIncomplete()}` };
   }
-  return ended;
+  return finished;
 }

@@ -8,7 +8,7 @@ import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Duration of a lease. After three missed renewals, another process may take over. */
 export const leaseMs = 30_000;
-const renewEveryMs = 10_000;
+const renewIntervalMs = 10_000;
 
 /** A run that is interrupted for longer than this is paused, because its plan may be stale and its user may have left. */
 export const maxInterruptionMs = 5 * 60_000;
@@ -35,11 +35,11 @@ export async function renewLease(
 
 /** Renews the lease of a run periodically until disposed. */
 export function keepLease(run: OwnedRun, { runs, clock, logger }: LeaseOptions): Disposable {
-  let isOver = false;
+  let isDisposed = false;
   const loop = async (): Promise<void> => {
     for (;;) {
-      await delay(clock, renewEveryMs);
-      if (isOver) return;
+      await delay(clock, renewIntervalMs);
+      if (isDisposed) return;
       await renewLease(run, { runs, clock }).catch((error: unknown) => {
         logger.warn('could not renew the lease of a run', { run: run.run_uuid, error });
       });
@@ -48,7 +48,7 @@ export function keepLease(run: OwnedRun, { runs, clock, logger }: LeaseOptions):
   void loop();
   return {
     dispose: () => {
-      isOver = true;
+      isDisposed = true;
     },
   };
 }

@@ -1,9 +1,9 @@
 import type { RunItemRecord } from '../../store/runRepository.ts';
 
-type Known = 'run_uuid' | 'item_index' | 'op' | 'vmid' | 'name' | 'node';
+type RequiredKeys = 'run_uuid' | 'item_index' | 'op' | 'vmid' | 'name' | 'node';
 
 /** Creates a run item in the `queued` state. */
-export function queuedItem(item: Pick<RunItemRecord, Known> & Partial<RunItemRecord>): RunItemRecord {
+export function queuedItem(item: Pick<RunItemRecord, RequiredKeys> & Partial<RunItemRecord>): RunItemRecord {
   return {
     ...{ netbox_id: null, kind: null, options_json: null, sent_json: null },
     ...{ status: 'queued', reason: null, message: null, outcome: null },

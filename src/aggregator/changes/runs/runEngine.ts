@@ -8,7 +8,7 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepo
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { ChangeRejectedError } from '../intentRefusal.ts';
-import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
+import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
 import { createStoreRetry } from './patience.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
@@ -25,7 +25,7 @@ export interface RunEngineOptions {
   /** Identifies this process among those that share the store. */
   readonly owner: string;
   /** Whether an error means that the database server did not respond. A run waits for it to return. */
-  readonly isStoreAway: (error: unknown) => boolean;
+  readonly isStoreUnavailable: (error: unknown) => boolean;
   /** Called with the ID of a run after each change to it. */
   readonly onDidChangeRun: (uuid: string) => void;
 }
@@ -41,7 +41,7 @@ export interface NewRun {
   /** The action name of the run in the audit log. */
   readonly action: string;
   /** Maximum number of concurrent items. */
-  readonly atOnce: number;
+  readonly concurrency: number;
   /** Whether the run continues with its remaining items after an interruption. */
   readonly canContinue?: boolean;
   /** The node that the run drains. */
@@ -69,7 +69,7 @@ export class RunEngine {
    * Returns the run that the same request started earlier, or `null`. Rejects with 409 if another request used the
    * ID.
    */
-  async begunBefore(uuid: string, requestHash: string): Promise<RunWithItems | null> {
+  async findExisting(uuid: string, requestHash: string): Promise<RunWithItems | null> {
     const found = await this.#options.store.runs.find(uuid);
     return found === null ? null : sameRequest(found, requestHash);
   }
@@ -103,7 +103,7 @@ export class RunEngine {
       lease_expires_at_ms: nowMs + leaseMs,
       audit_entry_id: entry,
       key_id: newRun.canContinue === true ? actor.keyId : null,
-      at_once: newRun.atOnce,
+      at_once: newRun.concurrency,
       active_at_ms: nowMs,
       pause_reason: null,
       drain_node: newRun.drainNode ?? null,
@@ -129,11 +129,11 @@ export class RunEngine {
   async activate(uuid: string, work: RunWork): Promise<void> {
     const { store, clock, owner } = this.#options;
     if (this.#running.has(uuid)) return;
-    const own = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
-    if (!(await store.runs.activate(uuid, own.lease_owner, clock.now(), clock.now() + leaseMs))) return;
-    await renewLease(own, { runs: store.runs, clock });
+    const ownRun = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
+    if (!(await store.runs.activate(uuid, ownRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    await renewLease(ownRun, { runs: store.runs, clock });
     const found = await store.runs.find(uuid);
-    if (found?.run.lease_owner === own.lease_owner) await this.#start(found, work);
+    if (found?.run.lease_owner === ownRun.lease_owner) await this.#start(found, work);
   }
 
   /**
@@ -145,10 +145,10 @@ export class RunEngine {
     if (running === undefined) return;
     const { clock } = this.#options;
     let timer: Disposable | null = null;
-    const late = new Promise<void>((resolve) => {
+    const timeout = new Promise<void>((resolve) => {
       timer = clock.setTimeout(resolve, timeoutMs);
     });
-    await Promise.race([running, late]).finally(() => timer?.dispose());
+    await Promise.race([running, timeout]).finally(() => timer?.dispose());
   }
 
   /** Resolves when this process has no runs in progress. */
@@ -184,18 +184,18 @@ export class RunEngine {
   async #change(
     uuid: string,
     actor: IntentActor,
-    what: 'cancel' | 'pause' | 'resume',
+    action: 'cancel' | 'pause' | 'resume',
     change: () => Promise<void>,
   ): Promise<RunWithItems> {
     const { journal, store } = this.#options;
     const found = await store.runs.find(uuid);
     if (found === null) throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
     if (found.run.state === 'done')
-      throw new ChangeRejectedError(409, 'run_ended', finishedRunFormats[what]({ uuid }));
+      throw new ChangeRejectedError(409, 'run_ended', finishedRunFormats[action]({ uuid }));
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
-      action: `intent_run_${what}`,
+      action: `intent_run_${action}`,
       cluster: found.run.cluster,
       target: `run/${uuid}`,
       details: { run_uuid: uuid },
@@ -216,13 +216,13 @@ export class RunEngine {
     const { store, logger } = this.#options;
     const { run_uuid: uuid } = found.run;
     const isStopped = (): boolean => this.#isDisposed;
-    const patiently = createStoreRetry({ ...this.#options, isStopped });
-    const running = new RunWorker(found, work, { ...this.#options, patiently, isStopped })
+    const withStoreRetry = createStoreRetry({ ...this.#options, isStopped });
+    const running = new RunWorker(found, work, { ...this.#options, withStoreRetry, isStopped })
       .run()
       .catch(async (error: unknown) => {
-        if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
-        if (error instanceof RunStoreFailure) logger.warn(error.message, { run: uuid, error: error.cause });
-        else if (!(error instanceof RunInterrupted))
+        if (error instanceof RunOwnershipLostError) return logger.warn(error.message, { run: uuid });
+        if (error instanceof RunStoreError) logger.warn(error.message, { run: uuid, error: error.cause });
+        else if (!(error instanceof RunInterruptedError))
           logger.error('a run failed with an internal error; it will be recovered', { run: uuid, error });
         await store.runs.change(found.run, { lease_expires_at_ms: 0 });
       })

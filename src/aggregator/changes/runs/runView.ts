@@ -66,8 +66,8 @@ export function doneEvent(run: RunWithItems): RunEvent {
 /** Returns the overall result of a run. An item that created a deletion request counts as successful. */
 export function overallOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
   if (items.length === 0) return 'no_op';
-  const good = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
-  if (items.every(({ status }) => good.has(status))) return 'succeeded';
+  const successStatuses = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
+  if (items.every(({ status }) => successStatuses.has(status))) return 'succeeded';
   return items.every(({ status }) => status === 'failed') ? 'failed' : 'partial';
 }
 
@@ -88,12 +88,12 @@ export function runCompletion(
   overall: Overall = overallOf(items),
 ): AuditCompletion {
   const outcome = outcomeOf(items);
-  const isGood = overall === 'succeeded' || overall === 'no_op';
-  const result = outcome === 'unknown' ? 'outcome_unknown' : isGood ? 'succeeded' : 'failed';
+  const isSuccess = overall === 'succeeded' || overall === 'no_op';
+  const result = outcome === 'unknown' ? 'outcome_unknown' : isSuccess ? 'succeeded' : 'failed';
   return { result, outcome: { overall, outcome } };
 }
 
 /** Returns the message of an item that created a deletion request. */
-export function filedText(requestId: number): string {
+export function deletionRequestedText(requestId: number): string {
   return runEngineMessages.deletionRequested({ id: requestId });
 }

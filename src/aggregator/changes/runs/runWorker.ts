@@ -4,10 +4,10 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
-import { endWith } from '../judgeOutcome.ts';
-import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
+import { changeResult } from '../judgeOutcome.ts';
+import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
-import type { Patiently } from './patience.ts';
+import type { RetryOnStoreOutage } from './patience.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
 
@@ -16,24 +16,24 @@ import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts
 /** The functions that a run provides to the work on its items. */
 export interface RunControl {
   /** Retries work until the store is available. */
-  readonly patiently: Patiently;
+  readonly withStoreRetry: RetryOnStoreOutage;
   readonly save: (item: RunItemRecord) => Promise<void>;
   /** Whether a user canceled the run. */
   readonly isCancelled: () => Promise<boolean>;
   /** Whether this process is shutting down. */
   readonly isStopped: () => boolean;
   /** Renews the lease of the run; rejects with `RunLost` when another process took it over. */
-  readonly stillOwn: () => Promise<void>;
+  readonly assertOwnership: () => Promise<void>;
 }
 
 /** Executes one item and returns it finished. Rejects only with `RunLost`, `RunInterrupted` or an internal error. */
-export type DoItem = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
+export type ItemExecutor = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
 
 /** How the items of one run are executed. */
 export interface RunWork {
-  readonly doItem: DoItem;
+  readonly executeItem: ItemExecutor;
   /** For a run that was taken over: returns the finished item, or the item as queued when it is safe to run. */
-  readonly recoverItem?: DoItem;
+  readonly recoverItem?: ItemExecutor;
   /** Why no item can be run or recovered at the moment; `null` when nothing prevents it. */
   readonly blocker?: () => Promise<string | null>;
   /** Whether an item that failed before anything was sent waits and is tried again. */
@@ -47,7 +47,7 @@ export interface RunWorkerOptions {
   readonly journal: AuditJournal;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly patiently: Patiently;
+  readonly withStoreRetry: RetryOnStoreOutage;
   readonly isStopped: () => boolean;
   readonly onDidChangeRun: (uuid: string) => void;
 }
@@ -75,13 +75,13 @@ export class RunWorker {
     this.#options = options;
     const { runs } = options.store;
     const asOwner = async (write: () => Promise<boolean>): Promise<void> => {
-      if (!(await this.#stored(write))) throw new RunLost(run.run_uuid);
+      if (!(await this.#withStore(write))) throw new RunOwnershipLostError(run.run_uuid);
     };
     this.#control = {
-      patiently: options.patiently,
+      withStoreRetry: options.withStoreRetry,
       isStopped: options.isStopped,
       isCancelled: async () => (await this.#current())?.cancel_requested === 1,
-      stillOwn: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
+      assertOwnership: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
       save: async (item) => {
         await asOwner(() => runs.saveItem(run, item, progressEvent(item)));
         options.onDidChangeRun(run.run_uuid);
@@ -93,26 +93,26 @@ export class RunWorker {
   async run(): Promise<void> {
     const lease = keepLease(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {
-      const ended = [...this.#items];
+      const finished = [...this.#items];
       const open = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
       const worker = async (): Promise<void> => {
         for (const [index, item] of open) {
-          const end = await this.#finishItem(item);
-          await this.#control.save(end);
-          ended[index] = end;
+          const result = await this.#finishItem(item);
+          await this.#control.save(result);
+          finished[index] = result;
           if (this.#failure !== null) return;
         }
       };
       await Promise.all(
         // Earlier releases did not store the concurrency, so any of their items may be in progress.
-        Array.from({ length: this.#run.at_once ?? ended.length }, () =>
+        Array.from({ length: this.#run.at_once ?? finished.length }, () =>
           worker().catch((error: unknown) => {
             this.#failure ??= error;
           }),
         ),
       );
       if (this.#failure !== null) throw this.#failure;
-      await this.#finishRun(ended);
+      await this.#finishRun(finished);
     } finally {
       lease.dispose();
     }
@@ -122,14 +122,14 @@ export class RunWorker {
     const { store, journal, clock, onDidChangeRun } = this.#options;
     const run = this.#run;
     const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
-    const ofItems = overallOf(items);
-    const overall = !isComplete && ofItems === 'succeeded' ? 'partial' : ofItems;
+    const itemsOverall = overallOf(items);
+    const overall = !isComplete && itemsOverall === 'succeeded' ? 'partial' : itemsOverall;
     const { audit_entry_id: entry } = run;
     const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
     if (entry !== null)
-      await this.#stored(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
-    const end = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;
-    await this.#stored(() => store.runs.change(run, end, doneEvent({ run: { ...run, ...end }, items })));
+      await this.#withStore(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
+    const result = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;
+    await this.#withStore(() => store.runs.change(run, result, doneEvent({ run: { ...run, ...result }, items })));
     onDidChangeRun(run.run_uuid);
   }
 
@@ -139,15 +139,15 @@ export class RunWorker {
     if (item.ended_at_ms !== null) return item;
     const wait = this.#waiter(item);
     while (await this.#mayStart(item)) {
-      const why = (await blocker?.()) ?? null;
-      if (why !== null) {
-        await wait(why);
+      const reason = (await blocker?.()) ?? null;
+      if (reason !== null) {
+        await wait(reason);
         continue;
       }
-      const end = await this.#attempt(item);
-      const isUnsent = end.status === 'failed' && end.audit_entry_id === null;
-      if (!isUnsent || shouldRetry?.(end, this.#hasTimedOut) !== true) return end;
-      await wait(end.message ?? '');
+      const result = await this.#attempt(item);
+      const isUnsent = result.status === 'failed' && result.audit_entry_id === null;
+      if (!isUnsent || shouldRetry?.(result, this.#hasTimedOut) !== true) return result;
+      await wait(result.message ?? '');
     }
     const ended_at_ms = this.#options.clock.now();
     return {
@@ -165,9 +165,9 @@ export class RunWorker {
     const wait = this.#waiter(item);
     // Looking up a step while its cluster is unreachable could only end as "unknown".
     while (item.audit_entry_id !== null && !(await this.#control.isCancelled())) {
-      const why = (await blocker?.()) ?? null;
-      if (why === null) break;
-      await wait(why);
+      const reason = (await blocker?.()) ?? null;
+      if (reason === null) break;
+      await wait(reason);
     }
     this.#waitMessages.delete(item.item_index);
     return recoverItem(item, this.#control);
@@ -177,7 +177,7 @@ export class RunWorker {
   async #mayStart(item: RunItemRecord): Promise<boolean> {
     const canContinue = this.#run.key_id !== null;
     // Renewing detects a long interruption of this process, such as a store outage or a suspended machine.
-    if (canContinue) await this.#control.stillOwn();
+    if (canContinue) await this.#control.assertOwnership();
     for (;;) {
       if (this.#options.isStopped() && !canContinue) return false;
       this.#throwIfStopped();
@@ -192,21 +192,21 @@ export class RunWorker {
   }
 
   /** Returns a function that shows why an item waits and sleeps briefly. It pauses the run when the wait gets too long. */
-  #waiter(item: RunItemRecord): (why: string) => Promise<void> {
+  #waiter(item: RunItemRecord): (reason: string) => Promise<void> {
     const { store, clock, onDidChangeRun } = this.#options;
     const { run_uuid: uuid } = this.#run;
     let sinceMs: number | null = null;
-    return async (why) => {
+    return async (reason) => {
       this.#throwIfStopped();
-      await this.#notify(item, runEngineMessages.waiting({ reason: why }));
+      await this.#notify(item, runEngineMessages.waiting({ reason }));
       sinceMs ??= clock.monotonicMs();
       if ((await this.#current())?.is_paused === 1) sinceMs = null;
       else if (clock.monotonicMs() - sinceMs > maxInterruptionMs) {
         const pause_reason = runEngineMessages.waitedTooLong({
           minutes: maxInterruptionMs / 60_000,
-          reason: why,
+          reason,
         });
-        await this.#stored(() => store.runs.change(this.#run, { is_paused: 1, pause_reason }));
+        await this.#withStore(() => store.runs.change(this.#run, { is_paused: 1, pause_reason }));
         this.#hasTimedOut = true;
         sinceMs = null;
         onDidChangeRun(uuid);
@@ -226,37 +226,37 @@ export class RunWorker {
     const { run_uuid: uuid } = this.#run;
     // Tracks the last saved state, so that an internal error does not lose the item's task and audit log entry.
     let saved = item;
-    const save = async (now: RunItemRecord): Promise<void> => {
-      await this.#control.save(now);
-      saved = now;
+    const save = async (updated: RunItemRecord): Promise<void> => {
+      await this.#control.save(updated);
+      saved = updated;
     };
     try {
-      return await this.#work.doItem(item, { ...this.#control, save });
+      return await this.#work.executeItem(item, { ...this.#control, save });
     } catch (error) {
-      if (error instanceof RunLost || error instanceof RunInterrupted) throw error;
-      if (isStoreFailure(error)) throw new RunStoreFailure(uuid, error);
+      if (error instanceof RunOwnershipLostError || error instanceof RunInterruptedError) throw error;
+      if (isStoreFailure(error)) throw new RunStoreError(uuid, error);
       // An internal error in one change affects only that change.
       logger.error('a change failed with an internal error', { run: uuid, index: item.item_index, error });
       const message = runEngineMessages.internalError();
-      const end = endWith('unclear', 'nothing', message, 'internal_error');
-      return { ...saved, ...end, progress: null, ended_at_ms: clock.now() };
+      const result = changeResult('unclear', 'nothing', message, 'internal_error');
+      return { ...saved, ...result, progress: null, ended_at_ms: clock.now() };
     }
   }
 
   #throwIfStopped(): void {
     if (this.#options.isStopped() || this.#failure !== null)
-      throw new RunInterrupted(`run ${this.#run.run_uuid}`);
+      throw new RunInterruptedError(`run ${this.#run.run_uuid}`);
   }
 
   async #current(): Promise<RunRecord | undefined> {
-    return (await this.#stored(() => this.#options.store.runs.find(this.#run.run_uuid)))?.run;
+    return (await this.#withStore(() => this.#options.store.runs.find(this.#run.run_uuid)))?.run;
   }
 
-  async #stored<T>(action: () => Promise<T>): Promise<T> {
+  async #withStore<T>(action: () => Promise<T>): Promise<T> {
     try {
-      return await this.#options.patiently(action);
+      return await this.#options.withStoreRetry(action);
     } catch (error) {
-      throw new RunStoreFailure(this.#run.run_uuid, error);
+      throw new RunStoreError(this.#run.run_uuid, error);
     }
   }
 }

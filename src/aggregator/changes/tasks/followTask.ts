@@ -12,7 +12,7 @@ import { taskPath } from './upid.ts';
  * How a Proxmox task ended. `abandoned`: its worker died, so Proxmox does not know how far it got. `unknown`: it could not be
  * followed to its end.
  */
-export type TaskEnd =
+export type TaskResult =
   | { readonly state: 'ok'; readonly warnings: number }
   | { readonly state: 'abandoned'; readonly message: string }
   | { readonly state: 'failed'; readonly message: string }
@@ -28,19 +28,19 @@ export interface FollowOptions {
 }
 
 /** Polls a task until it ends. The task continues without us, so an unreachable node is polled again until the timeout. */
-export async function followTask(api: ClusterApi, upid: string, options: FollowOptions): Promise<TaskEnd> {
+export async function followTask(api: ClusterApi, upid: string, options: FollowOptions): Promise<TaskResult> {
   const { clock } = options;
-  let answeredMs = clock.monotonicMs();
+  let lastResponseMs = clock.monotonicMs();
   for (;;) {
     let progress: number | null = null;
     try {
-      const end = await readTaskEnd(api, upid);
-      if (end !== null) return end;
-      answeredMs = clock.monotonicMs();
+      const result = await readTaskResult(api, upid);
+      if (result !== null) return result;
+      lastResponseMs = clock.monotonicMs();
       progress = await taskProgress(api, upid);
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      if (clock.monotonicMs() - answeredMs >= options.timeoutMs)
+      if (clock.monotonicMs() - lastResponseMs >= options.timeoutMs)
         return { state: 'unknown', message: taskRunnerMessages.taskUnreachable({ error: error.message }) };
     }
     await options.onPoll?.(progress);
@@ -49,21 +49,21 @@ export async function followTask(api: ClusterApi, upid: string, options: FollowO
 }
 
 /** Exit statuses of a task whose log has no last line, because its worker died or its node was reset. */
-const withoutEnd =
+const truncatedLogStatus =
   /^(?:unexpected status$|unable to (?:open file -|extract last line|read tail|get last line from task log))/;
 
 /** Reads how a task ended; `null` while it is running. Rejects with `HttpFailure`. */
-export async function readTaskEnd(
+export async function readTaskResult(
   api: ClusterApi,
   upid: string,
-): Promise<Exclude<TaskEnd, { state: 'unknown' }> | null> {
+): Promise<Exclude<TaskResult, { state: 'unknown' }> | null> {
   const task = pveTaskStatus.safeParse(await api.get(`${taskPath(upid)}/status`)).data;
   if (task?.status !== 'stopped') return null;
   const { exitstatus: exitStatus } = task;
   if (exitStatus === 'OK') return { state: 'ok', warnings: 0 };
   const warnings = exitStatus === null ? null : /^WARNINGS(?::\s*(\d+))?/.exec(exitStatus);
   if (warnings !== null) return { state: 'ok', warnings: Number(warnings[1] ?? 1) };
-  if (exitStatus === null || withoutEnd.test(exitStatus))
+  if (exitStatus === null || truncatedLogStatus.test(exitStatus))
     return { state: 'abandoned', message: taskRunnerMessages.workerDied() };
   return { state: 'failed', message: await withCause(api, upid, exitStatus) };
 }

@@ -1,13 +1,13 @@
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { nodeTimeBefore } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { readTaskEnd } from './followTask.ts';
+import { readTaskResult } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
 
 /** Finds the tasks that HA runs on behalf of an operation, and why they failed. */
 
 /** Why an accepted operation will not reach its intended state. */
-export interface GivenUp {
+export interface OperationFailure {
   /** Whole sentences. */
   readonly message: string;
   /** The task whose log has the details; `null` to keep the step's own. */
@@ -31,14 +31,14 @@ export async function failedHaTask(
   { node, vmid }: { readonly node: string; readonly vmid: number },
   types: readonly string[],
   sent: { readonly sinceS: number },
-): Promise<GivenUp | null> {
+): Promise<OperationFailure | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
   if (task === undefined || task.endS === null) return null;
   const nodeS = await nodeTimeBefore(api, node, 0);
   // Nodes report whole seconds.
   if (nodeS === null || (task.startS ?? nodeS) < Math.floor(nodeS - sent.sinceS - 1)) return null;
-  const end = await readTaskEnd(api, task.upid);
-  return end === null || end.state === 'ok'
+  const result = await readTaskResult(api, task.upid);
+  return result === null || result.state === 'ok'
     ? null
-    : { upid: task.upid, message: changeServiceMessages.haTaskFailed({ node, error: end.message }) };
+    : { upid: task.upid, message: changeServiceMessages.haTaskFailed({ node, error: result.message }) };
 }

@@ -1,7 +1,7 @@
 import type { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { SentCall } from './findTask.ts';
-import type { TaskEnd } from './followTask.ts';
+import type { TaskResult } from './followTask.ts';
 import type { TaskQuery } from './listTasks.ts';
 
 /** The interfaces between the task runner and the changes that it sends and verifies. */
@@ -17,7 +17,7 @@ export type Dispatch =
 
 /** The final result of a call according to Proxmox. The job compares this with the actual state. */
 export type CallResult =
-  | (TaskEnd & {
+  | (TaskResult & {
       readonly isAdopted?: boolean;
       /** Whether the result is unknown because no task has appeared so far. */
       readonly isTaskMissing?: boolean;
@@ -35,10 +35,10 @@ export type CallResult =
 export type Undecided = 'pending' | 'progressing' | 'retry';
 
 /** How long the verification has been waiting. */
-export interface Waiting {
+export interface WaitState {
   /** Since the call's result was known, or since the last progress. */
   readonly elapsedMs: number;
-  readonly isLate: boolean;
+  readonly hasTimedOut: boolean;
 }
 
 /** One write call to Proxmox, and how to verify its effect. */
@@ -52,7 +52,7 @@ export interface TaskJob<Result extends object> {
   /** Asks Proxmox to stop the task. Only for tasks that can be stopped without harm. */
   stopTask?(upid: string): Promise<unknown>;
   /** Compares the call's result with the actual state. It is called again after an `HttpFailure`, until the timeout. */
-  verify(call: CallResult, waiting: Waiting): Promise<Result | Undecided>;
+  verify(call: CallResult, waiting: WaitState): Promise<Result | Undecided>;
   /** The result when the state could not be read until the timeout. */
   unverified(call: CallResult, reason: string): Result | Undecided;
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */

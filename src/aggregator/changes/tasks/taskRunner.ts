@@ -2,7 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveHappened, mayHaveStartedTask, saysTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
-import { RunInterrupted } from '../runErrors.ts';
+import { RunInterruptedError } from '../runErrors.ts';
 import { findTaskCandidates, type SentCall } from './findTask.ts';
 import { followTask } from './followTask.ts';
 import { listRecentTasks, type TaskQuery } from './listTasks.ts';
@@ -135,17 +135,17 @@ export class TaskRunner {
     const { clock, pollMs } = this.#options;
     const isInterrupted = state === 'interrupted';
     const searchMs = job.searchMs ?? (isInterrupted ? maxStartDelayMs : pollsAfterLostReply * pollMs);
-    const beganMs = clock.monotonicMs();
+    const startedMs = clock.monotonicMs();
     // The clock may have been set back since the call.
     const ageMs = isInterrupted ? Math.max(0, clock.now() - sent.sentMs) : 0;
-    let answeredMs = beganMs;
+    let lastResponseMs = startedMs;
     for (let poll = 0; ; poll += 1) {
-      const elapsedMs = ageMs + clock.monotonicMs() - beganMs;
+      const elapsedMs = ageMs + clock.monotonicMs() - startedMs;
       try {
         const found = job.task === null ? null : await this.#adopt(job, job.task, sent, context);
         if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
         if ((await job.isEffectVisible?.()) === true) return { state: 'unknown', message: reason };
-        answeredMs = clock.monotonicMs();
+        lastResponseMs = clock.monotonicMs();
         // One poll is not enough, because the task may have started while the first response was in transit.
         if (elapsedMs >= searchMs && (poll > 0 || searchMs === 0)) {
           if (found === null) return { state: 'unknown', message: reason };
@@ -165,7 +165,7 @@ export class TaskRunner {
       } catch (error) {
         if (!(error instanceof HttpFailure)) throw error;
         const timeoutMs = Math.max(searchMs, this.#timeoutOf(job));
-        if (clock.monotonicMs() - answeredMs >= timeoutMs)
+        if (clock.monotonicMs() - lastResponseMs >= timeoutMs)
           return {
             state: 'unknown',
             message: taskRunnerMessages.tasksUnreadable({ reason, error: error.message }),
@@ -203,19 +203,19 @@ export class TaskRunner {
     const { upid, isAdopted } = known;
     if (upid === null) return { state: 'ok', warnings: 0 };
     let isCancelled = false;
-    const end = await followTask(context.cluster.api, upid, {
+    const result = await followTask(context.cluster.api, upid, {
       ...this.#options,
       timeoutMs: this.#timeoutOf(job),
       onPoll: async (progress) => {
         await context.onTask(upid, progress);
-        await this.#checkIn(context);
+        await this.#heartbeat(context);
         if (isCancelled || job.stopTask === undefined || (await context.isCancelled?.()) !== true) return;
         isCancelled = true;
         // The task's own end shows whether it was stopped in time.
         await orNull(job.stopTask(upid));
       },
     });
-    return { ...end, isAdopted, isCancelled };
+    return { ...result, isAdopted, isCancelled };
   }
 
   async #verify<Result extends object>(
@@ -227,10 +227,10 @@ export class TaskRunner {
     let sinceMs = clock.monotonicMs();
     for (;;) {
       const elapsedMs = clock.monotonicMs() - sinceMs;
-      const isLate = elapsedMs >= this.#timeoutOf(job);
-      const result = await job.verify(call, { elapsedMs, isLate }).catch((error: unknown) => {
+      const hasTimedOut = elapsedMs >= this.#timeoutOf(job);
+      const result = await job.verify(call, { elapsedMs, hasTimedOut }).catch((error: unknown) => {
         if (!(error instanceof HttpFailure)) throw error;
-        return isLate ? job.unverified(call, error.message) : 'pending';
+        return hasTimedOut ? job.unverified(call, error.message) : 'pending';
       });
       if (result === 'progressing') sinceMs = clock.monotonicMs();
       else if (result !== 'pending') return result;
@@ -246,13 +246,13 @@ export class TaskRunner {
     return this.#queue.run(`${cluster.key}/${task?.vmid ?? ''}`, work);
   }
 
-  async #checkIn(context: TaskContext): Promise<void> {
-    if (context.isStopped()) throw new RunInterrupted(`a change in ${context.cluster.key}`);
+  async #heartbeat(context: TaskContext): Promise<void> {
+    if (context.isStopped()) throw new RunInterruptedError(`a change in ${context.cluster.key}`);
     await context.onPoll?.();
   }
 
   async #pause(context: TaskContext, polls = 1): Promise<void> {
-    await this.#checkIn(context);
+    await this.#heartbeat(context);
     await delay(this.#options.clock, polls * this.#options.pollMs);
   }
 }

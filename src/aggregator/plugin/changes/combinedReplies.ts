@@ -1,9 +1,9 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
-import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
+import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { decisive, warning } from '../../changes/preflight/findings.ts';
+import { mostSevere, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
 
@@ -44,7 +44,7 @@ export function verdictForPlugin(
     };
   }
   const findings = [...planned.findings, ...warnings.map((message) => warning('not_applied', message))];
-  const worst = decisive(findings);
+  const worst = mostSevere(findings);
   const changes = planned.changes
     .filter(({ key, before, after }) => planned.op !== 'delete' && key !== 'vmid' && Boolean(before || after))
     .map(({ key, after }) => {
@@ -159,7 +159,7 @@ const emptyRun: Omit<IntentRun, 'run_uuid'> = {
 };
 
 function commonFields(diff: IntentDiff, index: number) {
-  const kind = readDiff(diff, index).kind ?? 'unknown';
+  const kind = parseDiff(diff, index).kind ?? 'unknown';
   return {
     index,
     netbox_id: diff.netbox_id ?? null,

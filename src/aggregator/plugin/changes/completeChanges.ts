@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { asNetBoxMeans } from '../../changes/netBoxWish.ts';
+import { normalizeNetBoxDiff } from '../../changes/netBoxWish.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
@@ -52,7 +52,7 @@ async function complete(
 ): Promise<CompletedChange> {
   if ('readError' in source)
     return {
-      diff: asNetBoxMeans(diff),
+      diff: normalizeNetBoxDiff(diff),
       warnings:
         diff.op === 'delete' || diff.payload?.disk_gb != null
           ? []
@@ -74,12 +74,12 @@ async function complete(
       diff.desired_vmid ??
       vm.state?.proxmox_vm_id ??
       (await reserveVmid(cluster, reserved, await resolver.netbox()));
-    return { diff: asNetBoxMeans({ ...head, payload: withoutUnset(payload) }), warnings };
+    return { diff: normalizeNetBoxDiff({ ...head, payload: withoutUnset(payload) }), warnings };
   }
   const vmid = vmidOf(vm) ?? 0;
   const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
   const { payload, notes, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
-  const normalized = asNetBoxMeans({ ...head, payload: withoutUnset({ ...payload, vmid }) });
+  const normalized = normalizeNetBoxDiff({ ...head, payload: withoutUnset({ ...payload, vmid }) });
   return {
     diff: notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },
     warnings,

@@ -1,7 +1,7 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
 import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { gibOfMb } from '../../changes/netBoxWish.ts';
+import { mbToGib } from '../../changes/netBoxWish.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
@@ -73,7 +73,7 @@ function disksOf(
   if (unnamed.length > 0) warnings.push(branchChangeMessages.renameDisks({ disks: unnamed.join(', ') }));
   if (isClone && unnamed.length > 0) return { disk_gb: first.size };
   const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));
-  return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: gibOfMb(size) })) };
+  return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: mbToGib(size) })) };
 }
 
 function nicsOf(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {

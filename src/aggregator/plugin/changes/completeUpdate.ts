@@ -2,9 +2,9 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { notesOf, isPlaceholderDescription, splitNotes } from '../../../netbox/notes.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
-import { gib } from '../../changes/guest/devices.ts';
+import { parseGib } from '../../changes/guest/devices.ts';
 import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { gibOfMb } from '../../changes/netBoxWish.ts';
+import { mbToGib } from '../../changes/netBoxWish.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import type { CompletedPayload } from './completeCreation.ts';
@@ -76,7 +76,7 @@ function changedDisk(
   );
   const isOnlyDisk = parts.disks.length === 1 && liveDisks.length === 1;
   const key = isDiskKey(kind, name) ? name : isOnlyDisk ? liveDisks[0] : undefined;
-  const liveGib = gib(parsePropertyString(live[key ?? ''] ?? '').pairs.get('size'));
+  const liveGib = parseGib(parsePropertyString(live[key ?? ''] ?? '').pairs.get('size'));
   // The sync rounds up to whole MiB.
   if (liveGib !== null && Math.ceil(liveGib * 1024) === size) return null;
   const isChanged =
@@ -93,9 +93,9 @@ function changedDisk(
         example: kind === 'lxc' ? 'rootfs' : 'scsi1',
       }),
     );
-  if (live[key] !== undefined) return { key, size_gib: gibOfMb(size) };
+  if (live[key] !== undefined) return { key, size_gib: mbToGib(size) };
   const storage = parts.intent?.target_storage ?? live[liveDisks[0] ?? '']?.split(':', 1)[0];
-  return { key, size_gib: gibOfMb(size), ...(storage === undefined ? {} : { storage }) };
+  return { key, size_gib: mbToGib(size), ...(storage === undefined ? {} : { storage }) };
 }
 
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
 import { ChangeRejectedError } from '../../changes/intentRefusal.ts';
-import { isNumberFree } from '../../changes/probe/guestNumber.ts';
+import { isVmidFree } from '../../changes/probe/guestNumber.ts';
 import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
@@ -26,7 +26,7 @@ export async function reserveVmid(
 ): Promise<number> {
   const lowest = Number(await cluster.api.get('/cluster/nextid'));
   for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
-    if (reserved.has(vmid) || (vmid !== lowest && !(await isNumberFree(cluster.api, vmid)))) continue;
+    if (reserved.has(vmid) || (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))) continue;
     const recorded = (await ifAvailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
     // Another request may have reserved it meanwhile.
     if (reserved.has(vmid) || recorded.some((vm) => netbox.links.candidates(vm)?.includes(cluster.key)))

@@ -3,7 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { plainText } from '../../../base/text.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
-import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
+import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
@@ -211,7 +211,7 @@ export class PluginChanges implements Disposable {
     job: ApplyJob,
     planner: IntentActor,
   ): Promise<void> {
-    const actor = await planner.renewed();
+    const actor = await planner.refresh();
     if (actor === null) throw new Error("NetBox's key is no longer valid");
     const reason = branchChangeMessages.deletedByMerge({
       branch: plainText(job.branch_name ?? String(job.branch_id), 100),
@@ -234,7 +234,7 @@ async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[],
   const rejected: Indexed<{ readonly diff: IntentDiff; readonly rejection: ChangeRejectedError }>[] = [];
   const results = await resolver.resolve(diffs, origin);
   for (const [index, diff] of diffs.entries()) {
-    const read = readDiff(diff, index);
+    const read = parseDiff(diff, index);
     const result =
       diff.kind === 'firewall' && 'problem' in read
         ? new ChangeRejectedError(422, read.problem.code, read.problem.message)

@@ -4,18 +4,18 @@ import { declareGuestOperation } from './guestVerb.ts';
 /** Backs up a guest with vzdump. */
 export const backup = declareGuestOperation({
   title: 'Back Up Now',
-  doing: guestOperationMessages.backupProgress(),
+  progressTitle: guestOperationMessages.backupProgress(),
   icon: 'archive',
   command: 'proxbox.guest.backup',
   privileges: ['VM.Backup'],
   menu: '3_upkeep@1',
   hasButton: true,
-  takes: {
+  options: {
     storage: {
       type: 'text',
       means: guestOperationMessages.backupStorageOption(),
       isListed: true,
-      isClearAlone: true,
+      autoSelectsOnlyChoice: true,
     },
     mode: {
       type: 'word',
@@ -29,18 +29,18 @@ export const backup = declareGuestOperation({
       isOptional: true,
     },
   },
-  isForTemplates: true,
-  stops: null,
-  done: ({ storage }) => guestOperationMessages.backedUp({ storage }),
+  supportsTemplates: true,
+  warning: null,
+  successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
   call: {
     path: '{node}/vzdump',
     parameters: ['vmid', 'storage', 'mode', 'remove', 'protected'],
     // Without `remove=0`, Proxmox prunes the guest's older backups according to the storage's retention settings.
-    with: ({ storage, mode = 'snapshot', protected: isProtected }, { vmid }) => ({
+    buildParams: ({ storage, mode = 'snapshot', protected: isProtected }, { vmid }) => ({
       ...{ vmid, storage, mode, remove: 0 },
       ...(isProtected === true ? { protected: 1 } : {}),
     }),
-    tasks: ['vzdump'],
+    taskTypes: ['vzdump'],
   },
   isCancellable: true,
   lock: 'backup',

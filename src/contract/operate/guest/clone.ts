@@ -4,13 +4,13 @@ import { declareGuestOperation } from './guestVerb.ts';
 /** Clones a guest or template to the next free VMID. */
 export const clone = declareGuestOperation({
   title: 'Clone',
-  doing: guestOperationMessages.cloneProgress(),
+  progressTitle: guestOperationMessages.cloneProgress(),
   icon: 'copy',
   command: 'proxbox.guest.clone',
   privileges: ['VM.Clone'],
   menu: '3_upkeep@2',
   hasButton: true,
-  takes: {
+  options: {
     name: {
       type: 'text',
       means: guestOperationMessages.cloneNameOption(),
@@ -25,19 +25,19 @@ export const clone = declareGuestOperation({
       isOptional: true,
     },
   },
-  suggested: ({ name }) => ({ name: `${name ?? 'guest'}-copy` }),
-  oneAtATime: guestOperationMessages.cloneOneAtATime(),
-  isForTemplates: true,
-  stops: null,
-  done: ({ name }) => guestOperationMessages.cloned({ name }),
+  defaultOptions: ({ name }) => ({ name: `${name ?? 'guest'}-copy` }),
+  singleGuestReason: guestOperationMessages.cloneOneAtATime(),
+  supportsTemplates: true,
+  warning: null,
+  successMessage: ({ name }) => guestOperationMessages.cloned({ name }),
   call: {
     path: '{guest}/clone',
     parameters: ['newid', 'name', 'hostname', 'full'],
-    with: ({ name, linked }, { kind }) => ({
+    buildParams: ({ name, linked }, { kind }) => ({
       [kind === 'lxc' ? 'hostname' : 'name']: name,
       ...(linked === true ? {} : { full: 1 }),
     }),
-    tasks: ['qmclone', 'vzclone'],
+    taskTypes: ['qmclone', 'vzclone'],
   },
   isCancellable: true,
   // Only containers are locked during the copy.

@@ -3,7 +3,7 @@ import type { OptionsOf, OptionDeclarations } from '../verbOption.ts';
 /** Types for declaring an operation on a guest. */
 
 /** The guest properties that a Proxmox API call depends on. */
-export interface CalledGuest {
+export interface CallTarget {
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';
   readonly vmid: number;
@@ -15,22 +15,22 @@ export interface CalledGuest {
 export type GuestCallPath = `{${'guest' | 'node'}}/${string}`;
 
 /** The Proxmox API call that performs an operation. */
-export interface GuestCall<Takes, Parameter extends string> {
+export interface GuestCall<Declared, Parameter extends string> {
   /** Defaults to POST. */
   readonly method?: 'PUT';
   /** Whether the call is a DELETE request. */
-  readonly isRemoval?: true;
+  readonly isDelete?: true;
   /** The path may differ between VMs and containers. */
-  readonly path: GuestCallPath | Readonly<Record<CalledGuest['kind'], GuestCallPath>>;
+  readonly path: GuestCallPath | Readonly<Record<CallTarget['kind'], GuestCallPath>>;
   /** Allowed parameters. A call with any other parameter is rejected before it is sent. */
   readonly parameters?: readonly Parameter[];
   /** Returns the parameters that can be derived from the options and the guest. */
-  with?(options: OptionsOf<Takes>, guest: CalledGuest): Readonly<Partial<Record<Parameter, string | number>>>;
+  buildParams?(options: OptionsOf<Declared>, guest: CallTarget): Readonly<Partial<Record<Parameter, string | number>>>;
   /**
    * Types of the tasks that the call starts; empty for synchronous calls. A request forwarded to HA has its own task
    * type.
    */
-  readonly tasks: readonly string[];
+  readonly taskTypes: readonly string[];
 }
 
 /**
@@ -45,7 +45,7 @@ export interface GuestOperationDeclaration<
   /** Title of the command and button, such as "Shut Down". */
   readonly title: string;
   /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
-  readonly doing: string;
+  readonly progressTitle: string;
   readonly icon: string;
   readonly command: `proxbox.guest.${string}`;
   /** Position in the row and page menus; `null` for an operation that is offered only in a specific context. */
@@ -53,42 +53,42 @@ export interface GuestOperationDeclaration<
   /** Whether the guest page has a button for the operation. */
   readonly hasButton?: true;
 
-  readonly takes: Takes;
+  readonly options: Takes;
   /** Returns the initial values of the form. */
-  suggested?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Takes>>;
+  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Takes>>;
   /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
-  readonly oneAtATime?: string;
+  readonly singleGuestReason?: string;
 
   /** Run states in which the operation is allowed. Defaults to all. */
-  readonly from?: readonly string[];
+  readonly allowedStates?: readonly string[];
   /**
    * Run states in which the operation is not allowed. Use this to allow it in all other states, including unknown
    * ones.
    */
-  readonly notFrom?: readonly string[];
-  readonly isForTemplates?: true;
+  readonly excludedStates?: readonly string[];
+  readonly supportsTemplates?: true;
   /** Why containers do not support the operation. */
-  readonly notForContainers?: string;
+  readonly containerRejection?: string;
   /** Guest locks that the operation ignores. */
-  readonly despiteLock?: 'any' | 'suspended';
+  readonly ignoredLocks?: 'any' | 'suspended';
   /** `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA controls. Defaults to always. */
   readonly needsQuorum?: 'never' | 'ofHa';
   /**
    * Proxmox forwards the operation to HA for an HA guest, so it fails while HA is frozen or the guest is in the error
    * state.
    */
-  readonly isHandedToHa?: true;
+  readonly isForwardedToHa?: true;
   /** The token needs one of these Proxmox privileges on the guest. */
   readonly privileges: readonly string[];
   /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
-  readonly isLastFirst?: true;
+  readonly runsInReverseOrder?: true;
 
   /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
-  readonly stops: string | null;
+  readonly warning: string | null;
   /** Returns the success message, such as "Started." */
-  done(options: OptionsOf<Takes>): string;
+  successMessage(options: OptionsOf<Takes>): string;
   /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */
-  already?(options: OptionsOf<Takes>): string;
+  noOpMessage?(options: OptionsOf<Takes>): string;
 
   readonly call: GuestCall<Takes, Parameter>;
   /** Whether the task can safely be canceled. */
@@ -101,8 +101,8 @@ export interface GuestOperationDeclaration<
 export const guestPermission = 'operate_guests';
 
 /** Declares a guest operation and infers the types of its options. */
-export function declareGuestOperation<const Takes extends OptionDeclarations, const Parameter extends string = never>(
-  declaration: GuestOperationDeclaration<Takes, Parameter>,
-): GuestOperationDeclaration<Takes, Parameter> {
+export function declareGuestOperation<const Declared extends OptionDeclarations, const Parameter extends string = never>(
+  declaration: GuestOperationDeclaration<Declared, Parameter>,
+): GuestOperationDeclaration<Declared, Parameter> {
   return declaration;
 }

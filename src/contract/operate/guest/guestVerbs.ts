@@ -28,7 +28,7 @@ export const guestOperations = {
 
 export type GuestOperation = keyof typeof guestOperations;
 
-export type GuestOperationOptions<Name extends GuestOperation> = OptionsOf<(typeof guestOperations)[Name]['takes']>;
+export type GuestOperationOptions<Name extends GuestOperation> = OptionsOf<(typeof guestOperations)[Name]['options']>;
 
 export const guestOperationNames = Object.keys(guestOperations) as readonly GuestOperation[];
 

@@ -5,9 +5,9 @@ import { declareGuestOperation } from './guestVerb.ts';
 /** The option that names the target node of a migration. */
 export const targetNode = {
   type: 'text',
-  means: guestOperationMessages.targetNodeOption(),
+  description: guestOperationMessages.targetNodeOption(),
   isListed: true,
-  fault: (name) =>
+  validate: (name) =>
     /^(?=.{1,63}$)[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?$/.test(name)
       ? null
       : guestOperationMessages.invalidNodeName(),
@@ -16,26 +16,26 @@ export const targetNode = {
 /** Migrates a guest to another node. VMs keep running; containers are restarted. */
 export const migrate = declareGuestOperation({
   title: 'Migrate',
-  doing: guestOperationMessages.migrateProgress(),
+  progressTitle: guestOperationMessages.migrateProgress(),
   icon: 'arrow-swap',
   command: 'proxbox.guest.migrate',
   privileges: ['VM.Migrate'],
   menu: '2_operate@8',
   hasButton: true,
-  takes: { target: targetNode },
-  from: ['running', 'stopped', 'paused'],
-  isHandedToHa: true,
-  stops: null,
-  done: ({ target }) => guestOperationMessages.migrated({ target }),
-  already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
+  options: { target: targetNode },
+  allowedStates: ['running', 'stopped', 'paused'],
+  isForwardedToHa: true,
+  warning: null,
+  successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
+  noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   call: {
     path: '{guest}/migrate',
     parameters: ['target', 'online', 'restart', 'with-local-disks'],
-    with: ({ target }, { kind, status }) => ({
+    buildParams: ({ target }, { kind, status }) => ({
       target,
       ...(status === 'stopped' ? {} : kind === 'lxc' ? { restart: 1 } : { online: 1 }),
     }),
-    tasks: ['qmigrate', 'vzmigrate', 'hamigrate'],
+    taskTypes: ['qmigrate', 'vzmigrate', 'hamigrate'],
   },
   isCancellable: true,
   lock: 'migrate',

@@ -4,17 +4,17 @@ import { declareGuestOperation } from './guestVerb.ts';
 /** Moves a disk to another storage on the same node. VMs keep running during the move. */
 export const moveDisk = declareGuestOperation({
   title: 'Move Disk',
-  doing: guestOperationMessages.moveDiskProgress(),
+  progressTitle: guestOperationMessages.moveDiskProgress(),
   icon: 'move',
   command: 'proxbox.guest.moveDisk',
   privileges: ['VM.Config.Disk'],
   menu: '3_upkeep@4',
-  takes: {
+  options: {
     disk: {
       type: 'text',
       means: guestOperationMessages.diskOption(),
       isListed: true,
-      isClearAlone: true,
+      autoSelectsOnlyChoice: true,
       fault: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : guestOperationMessages.invalidDiskName()),
     },
     storage: { type: 'text', means: guestOperationMessages.diskStorageOption(), isListed: true },
@@ -24,19 +24,19 @@ export const moveDisk = declareGuestOperation({
       isOptional: true,
     },
   },
-  oneAtATime: guestOperationMessages.moveDiskOneAtATime(),
-  stops: null,
-  done: ({ disk, storage }) => guestOperationMessages.diskMoved({ disk, storage }),
-  already: ({ disk, storage }) => guestOperationMessages.diskAlreadyOnStorage({ disk, storage }),
+  singleGuestReason: guestOperationMessages.moveDiskOneAtATime(),
+  warning: null,
+  successMessage: ({ disk, storage }) => guestOperationMessages.diskMoved({ disk, storage }),
+  noOpMessage: ({ disk, storage }) => guestOperationMessages.diskAlreadyOnStorage({ disk, storage }),
   call: {
     path: { qemu: '{guest}/move_disk', lxc: '{guest}/move_volume' },
     parameters: ['disk', 'volume', 'storage', 'delete'],
-    with: ({ disk, storage, keep_original: keepsOriginal }, { kind }) => ({
+    buildParams: ({ disk, storage, keep_original: keepsOriginal }, { kind }) => ({
       [kind === 'lxc' ? 'volume' : 'disk']: disk,
       storage,
       ...(keepsOriginal === true ? {} : { delete: 1 }),
     }),
-    tasks: ['qmmove', 'move_volume'],
+    taskTypes: ['qmmove', 'move_volume'],
   },
   isCancellable: true,
   // Only containers are locked during the copy.

@@ -4,14 +4,14 @@ import { declareGuestOperation } from './guestVerb.ts';
 /** Discards pending changes, which Proxmox could not apply to a running guest and would apply at its next start. */
 export const revert = declareGuestOperation({
   title: 'Revert Pending Changes',
-  doing: guestOperationMessages.revertProgress(),
+  progressTitle: guestOperationMessages.revertProgress(),
   icon: 'discard',
   command: 'proxbox.guest.revert',
   privileges: ['Options', 'CPU', 'Memory', 'Disk', 'CDROM', 'Network', 'HWType', 'Cloudinit'].map(
     (part) => `VM.Config.${part}`,
   ),
   menu: null,
-  takes: {
+  options: {
     settings: {
       type: 'texts',
       means: guestOperationMessages.revertSettingsOption(),
@@ -19,17 +19,17 @@ export const revert = declareGuestOperation({
         /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : guestOperationMessages.invalidSettingName(),
     },
   },
-  oneAtATime: guestOperationMessages.revertOneAtATime(),
+  singleGuestReason: guestOperationMessages.revertOneAtATime(),
   // No confirmation is needed, because the list of settings shows the effect of reverting each one.
-  stops: null,
-  done: ({ settings }) => guestOperationMessages.reverted({ settings: settings.join(', ') }),
-  already: ({ settings }) => guestOperationMessages.nothingPending({ settings: settings.join(', ') }),
+  warning: null,
+  successMessage: ({ settings }) => guestOperationMessages.reverted({ settings: settings.join(', ') }),
+  noOpMessage: ({ settings }) => guestOperationMessages.nothingPending({ settings: settings.join(', ') }),
   call: {
     method: 'PUT',
     path: '{guest}/config',
     // Only plans may change other settings.
     parameters: ['revert'],
-    with: ({ settings }) => ({ revert: settings.join(',') }),
-    tasks: [],
+    buildParams: ({ settings }) => ({ revert: settings.join(',') }),
+    taskTypes: [],
   },
 });

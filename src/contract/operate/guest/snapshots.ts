@@ -6,8 +6,8 @@ import { declareGuestOperation } from './guestVerb.ts';
 
 const snapshotName = {
   type: 'text',
-  means: guestOperationMessages.snapshotNameOption(),
-  fault(name) {
+  description: guestOperationMessages.snapshotNameOption(),
+  validate(name) {
     if (name.length < 2 || name.length > 40) return guestOperationMessages.snapshotNameLength();
     if (name === 'current') return guestOperationMessages.snapshotNameReserved();
     return /^[A-Za-z][A-Za-z0-9_-]+$/.test(name) ? null : guestOperationMessages.snapshotNameCharacters();
@@ -16,13 +16,13 @@ const snapshotName = {
 
 export const snapshot = declareGuestOperation({
   title: 'Take Snapshot',
-  doing: guestOperationMessages.snapshotProgress(),
+  progressTitle: guestOperationMessages.snapshotProgress(),
   icon: 'device-camera',
   command: 'proxbox.guest.snapshot',
   privileges: ['VM.Snapshot'],
   menu: '3_snapshots@1',
   hasButton: true,
-  takes: {
+  options: {
     name: {
       ...snapshotName,
       means: guestOperationMessages.newSnapshotNameOption(),
@@ -39,40 +39,40 @@ export const snapshot = declareGuestOperation({
       isOptional: true,
     },
   },
-  suggested: (_guest, now) => ({ name: `before-${minuteOf(now)}` }),
-  stops: null,
-  done: ({ name }) => guestOperationMessages.snapshotTaken({ name }),
+  defaultOptions: (_guest, now) => ({ name: `before-${formatTimestamp(now)}` }),
+  warning: null,
+  successMessage: ({ name }) => guestOperationMessages.snapshotTaken({ name }),
   call: {
     path: '{guest}/snapshot',
     parameters: ['snapname', 'description', 'vmstate'],
-    with: ({ name, description, with_memory: withMemory }, { status }) => ({
+    buildParams: ({ name, description, with_memory: withMemory }, { status }) => ({
       snapname: name,
       ...(description === undefined || description === '' ? {} : { description }),
       ...(withMemory === true && status !== 'stopped' ? { vmstate: 1 } : {}),
     }),
-    tasks: ['qmsnapshot', 'vzsnapshot'],
+    taskTypes: ['qmsnapshot', 'vzsnapshot'],
   },
   lock: 'snapshot',
 });
 
 export const deleteSnapshot = declareGuestOperation({
   title: 'Delete Snapshot',
-  doing: guestOperationMessages.deleteSnapshotProgress(),
+  progressTitle: guestOperationMessages.deleteSnapshotProgress(),
   icon: 'trash',
   command: 'proxbox.guest.deleteSnapshot',
   privileges: ['VM.Snapshot'],
   menu: '3_snapshots@4',
-  takes: { name: { ...snapshotName, isListed: true } },
-  stops: guestOperationMessages.deleteSnapshotWarning(),
-  done: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),
-  already: ({ name }) => guestOperationMessages.snapshotAbsent({ name }),
-  call: { isRemoval: true, path: '{guest}/snapshot/{name}', tasks: ['qmdelsnapshot', 'vzdelsnapshot'] },
+  options: { name: { ...snapshotName, isListed: true } },
+  warning: guestOperationMessages.deleteSnapshotWarning(),
+  successMessage: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),
+  noOpMessage: ({ name }) => guestOperationMessages.snapshotAbsent({ name }),
+  call: { isDelete: true, path: '{guest}/snapshot/{name}', taskTypes: ['qmdelsnapshot', 'vzdelsnapshot'] },
   lock: 'snapshot-delete',
 });
 
 /** Formats a time as "2026-12-23-1642". It uses local time, which is what users search for. */
-function minuteOf(now: Date): string {
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const date = [now.getFullYear(), two(now.getMonth() + 1), two(now.getDate())].join('-');
-  return `${date}-${two(now.getHours())}${two(now.getMinutes())}`;
+function formatTimestamp(now: Date): string {
+  const pad = (value: number): string => String(value).padStart(2, '0');
+  const date = [now.getFullYear(), pad(now.getMonth() + 1), pad(now.getDate())].join('-');
+  return `${date}-${pad(now.getHours())}${pad(now.getMinutes())}`;
 }

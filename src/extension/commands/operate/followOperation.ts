@@ -22,7 +22,7 @@ export interface Operation {
   /** The cluster's key. */
   readonly cluster: string;
   readonly steps: readonly OperateStep[];
-  readonly atOnce?: number;
+  readonly concurrency?: number;
   /** The start of the progress title, such as "Shutting down". */
   readonly doing: string;
   /** The rest of the progress title, such as "VM 105 (db-01)". */
@@ -36,7 +36,7 @@ export interface Operation {
 
 /** Starts a run, shows a progress notification until it finishes, and then shows the result. */
 export async function followOperation(views: WriteViews, operation: Operation): Promise<void> {
-  const { connection, cluster, steps, atOnce, drainNode, doing, whom } = operation;
+  const { connection, cluster, steps, concurrency: atOnce, drainNode, doing, whom } = operation;
   const port = createIntentPort(views.services, connection.id);
   if (port === null)
     throw new OperatorError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
@@ -44,7 +44,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
   const first = await port.operate(cluster, {
     runUuid,
     steps,
-    ...(atOnce === undefined ? {} : { atOnce }),
+    ...(atOnce === undefined ? {} : { concurrency: atOnce }),
     ...(drainNode == null ? {} : { drainNode }),
   });
   const follower = new RunFollower({

@@ -94,7 +94,7 @@ export async function operateNode(
     connection,
     cluster,
     steps: nodes.map((name) => ({ verb, node: name })),
-    atOnce: Math.min(nodes.length, wakesAtOnce),
+    concurrency: Math.min(nodes.length, wakesAtOnce),
     doing,
     whom:
       nodes.length === 1
@@ -148,7 +148,7 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     connection,
     cluster,
     steps,
-    atOnce: movesAtOnce,
+    concurrency: movesAtOnce,
     doing: operationCommandMessages.draining(),
     whom: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,

@@ -41,7 +41,7 @@ async function meantFor(
   operation: GuestOperation,
   ids: readonly string[],
 ): Promise<readonly string[]> {
-  const { title, oneAtATime } = declarationOf(operation);
+  const { title, singleGuestReason: oneAtATime } = declarationOf(operation);
   if (ids.length < 2 || oneAtATime === undefined) return ids;
   const rows = ids.flatMap((id) => {
     const guest = model.guest(id);

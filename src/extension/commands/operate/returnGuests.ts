@@ -57,7 +57,7 @@ export async function returnGuests(views: WriteViews, argument: unknown): Promis
     connection,
     cluster,
     steps,
-    atOnce: movesAtOnce,
+    concurrency: movesAtOnce,
     doing: operationCommandMessages.returning(),
     whom: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,

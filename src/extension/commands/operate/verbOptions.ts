@@ -1,7 +1,7 @@
 import { systemClock } from '../../../base/clock.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestVerbs.ts';
-import { textFault, type OptionDeclaration } from '../../../contract/operate/verbOption.ts';
+import { validateText, type OptionDeclaration } from '../../../contract/operate/verbOption.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
@@ -23,7 +23,7 @@ export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown
 
 /** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
 export function createOptionsPrompt(operation: GuestOperation, title = declarationOf(operation).title): UntypedOptionsPrompt {
-  const { takes, suggested } = declarationOf(operation);
+  const { options: takes, defaultOptions: suggested } = declarationOf(operation);
   return async (active, guests) => {
     const [first] = guests;
     const begun: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
@@ -51,15 +51,15 @@ interface Question {
 }
 
 async function promptForOption(option: OptionDeclaration, { title, begun, list }: Question): Promise<unknown> {
-  const pickOptions = { title, placeHolder: option.means };
+  const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
     case 'text': {
-      if (option.isListed === true) return chooseListed(await list(), pickOptions, option.isClearAlone === true);
+      if (option.isListed === true) return chooseListed(await list(), pickOptions, option.autoSelectsOnlyChoice === true);
       const text = await promptForText({
         title,
-        prompt: option.means,
+        prompt: option.description,
         value: begun,
-        validateInput: (typed) => textFault(option, typed.trim()),
+        validateInput: (typed) => validateText(option, typed.trim()),
       });
       return text?.trim();
     }
@@ -72,7 +72,7 @@ async function promptForOption(option: OptionDeclaration, { title, begun, list }
       return chosen === undefined || chosen.length === 0 ? undefined : chosen.map(({ value }) => value);
     }
     case 'word':
-      return chooseName(option.of, pickOptions);
+      return chooseName(option.values, pickOptions);
     case 'flag': {
       const chosen = await chooseName([operationCommandMessages.yes(), operationCommandMessages.no()], pickOptions);
       return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();

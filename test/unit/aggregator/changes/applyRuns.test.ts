@@ -3,7 +3,7 @@ import { AuditUnavailableError } from '../../../../src/aggregator/audit/auditUna
 import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRefusal.ts';
-import { IntentService, planLifeMs } from '../../../../src/aggregator/changes/intentService.ts';
+import { IntentService, planTtlMs } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
@@ -11,7 +11,7 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const createUpid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
@@ -39,7 +39,7 @@ describe('an apply run', () => {
 
   const startProcess = (owner: string): IntentService =>
     new IntentService({
-      mayAct: () => Promise.resolve(true),
+      hasAnyPermission: () => Promise.resolve(true),
       clusters: [cluster],
       store,
       journal,
@@ -49,7 +49,7 @@ describe('an apply run', () => {
       owner,
     });
 
-  const taskIs = (upid: string, status: object): void => {
+  const setTaskStatus = (upid: string, status: object): void => {
     const path = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
     cluster.set(`${path}/status`, status);
     cluster.set(`${path}/log`, [{ n: 1, t: 'transferred 1.2 GiB of 8.0 GiB (15.00%)' }]);
@@ -63,10 +63,10 @@ describe('an apply run', () => {
     settings = settingsWith();
     cluster.onWrite = async ({ method, path, params }) => {
       if (method === 'POST') return createUpid;
-      cluster.set(path, { ...(cluster.answers.get(path) as object), ...params });
+      cluster.set(path, { ...(cluster.responses.get(path) as object), ...params });
       return null;
     };
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });
     service = startProcess('one');
   });
 
@@ -103,8 +103,8 @@ describe('an apply run', () => {
       ]);
       return method === 'POST' ? createUpid : null;
     };
-    const { run: ended, items } = await run([create]);
-    assert.deepEqual([ended.state, ended.overall], ['done', 'succeeded']);
+    const { run: finished, items } = await run([create]);
+    assert.deepEqual([finished.state, finished.overall], ['done', 'succeeded']);
     assert.deepEqual([items[0]?.status, items[0]?.upid], ['succeeded', createUpid]);
     assert.deepEqual(cluster.writes, [
       { method: 'POST', path: '/nodes/pve1/qemu', params: { vmid: 140, cores: 2, name: 'web-4' } },
@@ -121,8 +121,8 @@ describe('an apply run', () => {
       if (action.target === 'qemu/105' || action.target === 'qemu/140') throw new Error('disk full');
       return begin(action);
     };
-    const { run: ended, items } = await run([remove, create, retag]);
-    assert.deepEqual([ended.state, ended.overall], ['done', 'partial']);
+    const { run: finished, items } = await run([remove, create, retag]);
+    assert.deepEqual([finished.state, finished.overall], ['done', 'partial']);
     assert.deepEqual(
       items.map(({ status, reason }) => [status, reason]),
       [
@@ -136,8 +136,8 @@ describe('an apply run', () => {
   });
 
   it('makes no further changes once its key is revoked or loses the permission', async () => {
-    const answers = [mira, actorNamed('mira', ['view', 'intent_create_vm']), null];
-    const holder = { ...mira, renewed: async () => answers.shift() ?? null };
+    const responses = [mira, actorNamed('mira', ['view', 'intent_create_vm']), null];
+    const holder = { ...mira, renewed: async () => responses.shift() ?? null };
     const update = (vmid: number): IntentDiff => ({
       op: 'update',
       kind: 'qemu',
@@ -187,8 +187,8 @@ describe('an apply run', () => {
       isBroken = item.item_index === 0 && item.ended_at_ms === null;
       return saveItem(run, item, event);
     };
-    const { run: ended, items } = await run([create, retag]);
-    assert.equal(ended.state, 'done');
+    const { run: finished, items } = await run([create, retag]);
+    assert.equal(finished.state, 'done');
     assert.deepEqual([items[0]?.status, items[1]?.status], ['outcome_unknown', 'succeeded']);
   });
 
@@ -199,7 +199,7 @@ describe('an apply run', () => {
     };
     assert.equal((await run([retag])).items[0]?.status, 'outcome_unknown');
     await clock.advance(11 * 60_000);
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     await settle();
     assert.ok(
       journal.lines.includes('mira intent_update_qemu qemu/106 outcome_unknown'),
@@ -208,9 +208,9 @@ describe('an apply run', () => {
   });
 
   it('turns a deletion into a request and tags the guest instead of destroying it', async () => {
-    const { run: ended, items } = await run([remove]);
+    const { run: finished, items } = await run([remove]);
     assert.deepEqual(
-      [ended.overall, items[0]?.status, items[0]?.deletion_request_id],
+      [finished.overall, items[0]?.status, items[0]?.deletion_request_id],
       ['succeeded', 'delete-pending-approval', 1],
     );
     assert.deepEqual(cluster.destroys, []);
@@ -226,9 +226,9 @@ describe('an apply run', () => {
     cluster.onWrite = async (write) => {
       if (write.path.endsWith('/qemu'))
         throw new HttpFailure('httpError', 'pve1', 'no space left', { httpStatus: 500 });
-      return cluster.take(write);
+      return cluster.applyWrite(write);
     };
-    const { run: ended, items } = await run([
+    const { run: finished, items } = await run([
       create,
       retag,
       { ...create, payload: { vmid: 105, node: 'pve1', name: 'x' } },
@@ -241,22 +241,22 @@ describe('an apply run', () => {
         ['failed', 'vmid_taken'],
       ],
     );
-    assert.equal(ended.overall, 'partial');
+    assert.equal(finished.overall, 'partial');
     assert.match(items[0]?.message ?? '', /no space left/);
   });
 
   it('reports a failed task as a failure', async () => {
-    taskIs(createUpid, { status: 'stopped', exitstatus: "command 'lvcreate' failed" });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: "command 'lvcreate' failed" });
     const { items } = await run([create]);
     assert.equal(items[0]?.status, 'failed');
     assert.match(items[0]?.message ?? '', /lvcreate/);
   });
 
   it('shows progress while the task runs', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     const { items } = await run([create]);
     assert.deepEqual([items[0]?.status, items[0]?.progress], ['running', 0.15]);
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'WARNINGS: 1' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'WARNINGS: 1' });
     await clock.advance(2_000);
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'succeeded');
   });
@@ -266,9 +266,9 @@ describe('an apply run', () => {
   });
 
   it('skips a guest that is already in the desired state', async () => {
-    const { items, run: ended } = await run([{ ...retag, payload: { vmid: 106, node: 'pve1', cores: 2 } }]);
+    const { items, run: finished } = await run([{ ...retag, payload: { vmid: 106, node: 'pve1', cores: 2 } }]);
     assert.deepEqual(
-      [items[0]?.status, items[0]?.reason, ended.overall],
+      [items[0]?.status, items[0]?.reason, finished.overall],
       ['skipped', 'no_change', 'succeeded'],
     );
     assert.deepEqual(cluster.writes, []);
@@ -361,8 +361,8 @@ describe('an apply run', () => {
     };
 
     it('succeeds while the live state is unchanged', async () => {
-      const { run: ended } = await run([create, retag], { planHash: await planned([create, retag]) });
-      assert.equal(ended.overall, 'succeeded');
+      const { run: finished } = await run([create, retag], { planHash: await planned([create, retag]) });
+      assert.equal(finished.overall, 'succeeded');
     });
 
     it('is rejected for an actor other than the author of the plan', async () => {
@@ -389,33 +389,33 @@ describe('an apply run', () => {
       const planHash = await planned([create]);
       await rejected(start([retag], { planHash }), 409, 'plan_mismatch');
       await rejected(start([create], { planHash: 'none' }), 409, 'plan_unknown');
-      await clock.advance(planLifeMs);
+      await clock.advance(planTtlMs);
       await rejected(start([create], { planHash }), 409, 'plan_expired');
     });
 
     it('treats the plan as expired only when the cluster agrees or reports no time', async () => {
       const planHash = await planned([create]);
-      const rightClock = clock;
-      clock = new FakeClock(rightClock.now() + 40 * 24 * 3_600_000);
+      const correctClock = clock;
+      clock = new FakeClock(correctClock.now() + 40 * 24 * 3_600_000);
       service = startProcess('two');
-      for (const aheadS of [planLifeMs / 1000, -3_600]) {
-        cluster.setNodeClock('pve1', rightClock, aheadS);
+      for (const aheadS of [planTtlMs / 1000, -3_600]) {
+        cluster.setNodeClock('pve1', correctClock, aheadS);
         await rejected(start([create], { planHash }), 409, 'plan_expired');
       }
-      cluster.answers.delete('/nodes/pve1/time');
+      cluster.responses.delete('/nodes/pve1/time');
       await rejected(start([create], { planHash }), 409, 'plan_expired');
-      cluster.setNodeClock('pve1', rightClock, 60);
+      cluster.setNodeClock('pve1', correctClock, 60);
       await run([create], { planHash });
       assert.equal(cluster.writes.length, 1);
     });
 
     it('fails a change whose guest was modified during earlier changes', async () => {
       const planHash = await planned([create, retag]);
-      taskIs(createUpid, { status: 'running' });
+      setTaskStatus(createUpid, { status: 'running' });
       await start([create, retag], { planHash });
       await clock.advance(2_000);
       cluster.setConfig('pve1', 'qemu', 106, { name: 'web-01', cores: 4, digest: 'later' });
-      taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
+      setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });
       await clock.advance(2_000);
       const items = (await store.runs.find('run-1'))?.items ?? [];
       assert.deepEqual(
@@ -431,7 +431,7 @@ describe('an apply run', () => {
   describe('when a response is lost', () => {
     it('finds the task of a creation and follows it', async () => {
       cluster.tasksStartWithNextCall = true;
-      cluster.onWrite = () => Promise.reject(lost());
+      cluster.onWrite = () => Promise.reject(lostResponse());
       cluster.set('/nodes/pve1/tasks', [
         { upid: createUpid, type: 'qmcreate', starttime: clock.now() / 1000 },
       ]);
@@ -442,7 +442,7 @@ describe('an apply run', () => {
     });
 
     it('reports an unknown outcome when there is no task', async () => {
-      cluster.onWrite = () => Promise.reject(lost());
+      cluster.onWrite = () => Promise.reject(lostResponse());
       cluster.set('/nodes/pve1/tasks', []);
       await start([create]);
       await clock.advance(30_000);
@@ -453,30 +453,30 @@ describe('an apply run', () => {
 
     it('checks whether the change was applied', async () => {
       cluster.onWrite = async ({ path, params }) => {
-        cluster.set(path, { ...(cluster.answers.get(path) as object), ...params });
-        throw lost();
+        cluster.set(path, { ...(cluster.responses.get(path) as object), ...params });
+        throw lostResponse();
       };
       assert.equal((await run([retag])).items[0]?.status, 'succeeded');
     });
 
     it('waits for a slow change such as a new disk', async () => {
-      const itemNow = async () => (await store.runs.find('run-1'))?.items[0];
+      const currentItem = async () => (await store.runs.find('run-1'))?.items[0];
       cluster.onWrite = async ({ path, params }) => {
         clock.setTimeout(() => {
-          cluster.set(path, { ...(cluster.answers.get(path) as object), ...params });
+          cluster.set(path, { ...(cluster.responses.get(path) as object), ...params });
         }, 40_000);
-        throw lost();
+        throw lostResponse();
       };
       await run([retag]);
       await clock.advance(30_000);
-      assert.equal((await itemNow())?.status, 'running');
+      assert.equal((await currentItem())?.status, 'running');
       await clock.advance(10_000);
-      assert.equal((await itemNow())?.status, 'succeeded');
+      assert.equal((await currentItem())?.status, 'succeeded');
       assert.equal(cluster.writes.length, 1);
     });
 
     it('does not report "nothing changed" for a change that may still happen', async () => {
-      cluster.onWrite = () => Promise.reject(lost());
+      cluster.onWrite = () => Promise.reject(lostResponse());
       await run([retag]);
       await clock.advance(120_000);
       const item = (await store.runs.find('run-1'))?.items[0];
@@ -491,9 +491,9 @@ describe('an apply run', () => {
     });
 
     it('waits for an unreachable node, then reports an unknown outcome', async () => {
-      taskIs(createUpid, { status: 'running' });
+      setTaskStatus(createUpid, { status: 'running' });
       await run([create]);
-      cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(createUpid)}/status`, lost());
+      cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(createUpid)}/status`, lostResponse());
       await clock.advance(60_000);
       assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'running');
       await clock.advance(90_000);
@@ -502,11 +502,11 @@ describe('an apply run', () => {
   });
 
   it('cancels the changes that have not started', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     await run([create, retag]);
     await service.runs.cancel('run-1', mira);
     assert.ok(journal.lines.includes('mira intent_run_cancel run/run-1 succeeded'));
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });
     await clock.advance(5_000);
     const found = await store.runs.find('run-1');
     assert.deepEqual(
@@ -530,21 +530,21 @@ describe('an apply run', () => {
   });
 
   it('keeps its lease for as long as its tasks take', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     await run([create, retag]);
     const other = startProcess('two');
-    for (let minute = 0; minute < 5; minute += 1) {
+    for (let minuteMs = 0; minuteMs < 5; minuteMs += 1) {
       await clock.advance(60_000);
       assert.deepEqual(await store.runs.abandoned(clock.now()), []);
-      await other.cleanup.round();
+      await other.cleanup.runOnce();
     }
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });
     await clock.advance(5_000);
     assert.equal((await store.runs.find('run-1'))?.run.overall, 'succeeded');
   });
 
   it('is awaited only until a timeout', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     await run([create]);
     let isOver = false;
     void service.runs.settledWithin('run-1', 120_000).then(() => {
@@ -558,7 +558,7 @@ describe('an apply run', () => {
   });
 
   it('is released at shutdown and recovered immediately by the next process', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     await run([create]);
     let isOver = false;
     void service.dispose().then(() => {
@@ -567,9 +567,9 @@ describe('an apply run', () => {
     await clock.advance(1_000);
     assert.equal(isOver, true, 'it does not wait for the task');
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'running');
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'unable to create VM' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'unable to create VM' });
     const next = startProcess('two');
-    await next.cleanup.round();
+    await next.cleanup.runOnce();
     await clock.advance(2_000);
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'failed');
     assert.deepEqual(journal.lines, [
@@ -579,12 +579,12 @@ describe('an apply run', () => {
   });
 
   it('is finished by another process when its owner dies', async () => {
-    taskIs(createUpid, { status: 'running' });
+    setTaskStatus(createUpid, { status: 'running' });
     await run([create, retag]);
     clock = new FakeClock(clock.now() + 31_000);
-    taskIs(createUpid, { status: 'stopped', exitstatus: 'OK' });
+    setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });
     const other = startProcess('two');
-    void other.cleanup.round();
+    void other.cleanup.runOnce();
     await settle();
     await clock.advance(5_000);
     const found = await store.runs.find('run-1');

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { Mortal, startProcess } from './mortalProcess.ts';
+import { KillSwitch, startProcess } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
 
 /** Returns a fake cluster whose tasks take some time and appear in its task list. */
-function worldOf(clock: FakeClock) {
+function createWorld(clock: FakeClock) {
   const cluster = new FakeCluster();
   const statusPath = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
   cluster.set('/nodes/pve1/tasks', []);
@@ -31,10 +31,10 @@ describe('a process that is killed during a deletion', () => {
   const tom = actorNamed('tom', ['view', 'authorize_deletion_request']);
 
   /** Executes an approved request in a process that dies after `contacts` I/O calls, then lets another take over. */
-  const scenario = async (contacts: number, diesAfter: boolean) => {
+  const scenario = async (ioCalls: number, isKilledAfter: boolean) => {
     const clock = new FakeClock();
     const world = {
-      cluster: worldOf(clock),
+      cluster: createWorld(clock),
       store: new MemoryStore(),
       journal: new MemoryJournal(clock),
       clock,
@@ -42,36 +42,36 @@ describe('a process that is killed during a deletion', () => {
     const before = startProcess('before', world);
     await before.deletions.request(world.cluster, mira, { ...target, reason: 'gone', runUuid: null });
     await before.deletions.approve(1, tom, target);
-    const mortal = new Mortal(contacts, diesAfter);
-    const first = startProcess('first', world, mortal);
+    const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
+    const first = startProcess('first', world, killSwitch);
     void first.executor.execute(1, tom, target).catch(() => undefined);
     await settle();
     await clock.advance(10_000);
     const second = startProcess('second', world);
     for (let round = 0; round < 12; round += 1) {
       await clock.advance(15_000);
-      void second.cleanup.round();
+      void second.cleanup.runOnce();
     }
     await clock.advance(10 * 60_000);
     const record = await world.store.deletions.find(1);
-    return { died: mortal.isDead, record, destroys: world.cluster.destroys.length, world };
+    return { died: killSwitch.isDead, record, destroys: world.cluster.destroys.length, world };
   };
 
-  for (const diesAfter of [false, true]) {
-    it(`deletes the guest once or leaves the request approved, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
-      const ends = new Map<string, number>();
-      let contacts = 0;
-      for (; ; contacts += 1) {
-        const { died, record, destroys, world } = await scenario(contacts, diesAfter);
+  for (const isKilledAfter of [false, true]) {
+    it(`deletes the guest once or leaves the request approved, when killed ${isKilledAfter ? 'right after' : 'before'} any I/O call`, async () => {
+      const results = new Map<string, number>();
+      let ioCalls = 0;
+      for (; ; ioCalls += 1) {
+        const { died, record, destroys, world } = await scenario(ioCalls, isKilledAfter);
         if (!died) break;
-        const where = `killed at I/O call ${contacts}`;
-        const isGone = !(world.cluster.answers.get('/cluster/resources') as { vmid?: number }[]).some(
+        const where = `killed at I/O call ${ioCalls}`;
+        const isGone = !(world.cluster.responses.get('/cluster/resources') as { vmid?: number }[]).some(
           ({ vmid }) => vmid === 105,
         );
         assert.ok(destroys <= 1, `${where}: destroyed ${destroys} times`);
         assert.equal(isGone, destroys === 1, where);
         assert.ok(record, where);
-        ends.set(record.state, (ends.get(record.state) ?? 0) + 1);
+        results.set(record.state, (results.get(record.state) ?? 0) + 1);
         if (record.state === 'succeeded')
           assert.equal(isGone, true, `${where}: succeeded, but the guest is there`);
         else assert.equal(isGone, false, `${where}: the guest is gone, but the request is ${record.state}`);
@@ -79,9 +79,9 @@ describe('a process that is killed during a deletion', () => {
         assert.deepEqual(open, [], `${where}: an audit log entry is still open`);
         assert.ok(['approved', 'succeeded'].includes(record.state), `${where}: left ${record.state}`);
       }
-      assert.ok(contacts > 15, `only ${contacts} crash points were tested`);
+      assert.ok(ioCalls > 15, `only ${ioCalls} crash points were tested`);
       // Every possible result must occur, or the test no longer covers the crash points.
-      assert.deepEqual([...ends.keys()].sort(), ['approved', 'succeeded']);
+      assert.deepEqual([...results.keys()].sort(), ['approved', 'succeeded']);
     });
   }
 }).timeout(60_000);

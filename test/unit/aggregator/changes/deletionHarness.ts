@@ -25,19 +25,19 @@ export class DeletionHarness {
   clock = new FakeClock();
   settings: IntentSettings = settingsWith();
   /** Whether the keys of the actors who started an execution are still valid. */
-  hasKeys = true;
+  areKeysValid = true;
   readonly service: IntentService;
 
   constructor() {
     const { cluster } = this;
     cluster.onWrite = async ({ path, params }) => {
-      const old = cluster.answers.get(path) as Record<string, unknown>;
+      const previous = cluster.responses.get(path) as Record<string, unknown>;
       const { digest: _digest, delete: deleted, ...values } = params;
-      const { [String(deleted ?? '')]: _gone, ...retained } = old;
+      const { [String(deleted ?? '')]: _gone, ...retained } = previous;
       cluster.set(path, { ...retained, ...values });
       return null;
     };
-    this.taskIs({ status: 'running' });
+    this.setTaskStatus({ status: 'running' });
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, []);
     cluster.set('/nodes/pve1/tasks', []);
     cluster.setNodeClock('pve1', this.clock);
@@ -50,7 +50,7 @@ export class DeletionHarness {
       store: this.store,
       journal: this.journal,
       settings: () => Promise.resolve(this.settings),
-      mayAct: () => Promise.resolve(this.hasKeys),
+      hasAnyPermission: () => Promise.resolve(this.areKeysValid),
       clock: this.clock,
       renewClock,
       logger: nullLogger,
@@ -58,12 +58,12 @@ export class DeletionHarness {
     });
   }
 
-  taskIs(status: object | Error): void {
+  setTaskStatus(status: object | Error): void {
     this.cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/status`, status);
   }
 
   /** Sets the active and the complete task list of pve1. */
-  tasksAre(active: readonly object[], all: readonly object[] = active): void {
+  setTasks(active: readonly object[], all: readonly object[] = active): void {
     this.cluster.set('/nodes/pve1/tasks?vmid=105&source=active', active);
     this.cluster.set('/nodes/pve1/tasks', all);
   }

@@ -8,7 +8,7 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
@@ -28,7 +28,7 @@ describe('deletion requests', () => {
 
   const startProcess = (owner: string): IntentService =>
     new IntentService({
-      mayAct: () => Promise.resolve(true),
+      hasAnyPermission: () => Promise.resolve(true),
       clusters: [cluster],
       store,
       journal,
@@ -46,9 +46,9 @@ describe('deletion requests', () => {
     settings = settingsWith();
     // Configuration writes, such as tagging, take effect.
     cluster.onWrite = async ({ path, params }) => {
-      const old = cluster.answers.get(path) as Record<string, unknown>;
+      const previous = cluster.responses.get(path) as Record<string, unknown>;
       const { digest: _digest, delete: deleted, ...values } = params;
-      const { [String(deleted ?? '')]: _gone, ...retained } = old;
+      const { [String(deleted ?? '')]: _gone, ...retained } = previous;
       cluster.set(path, { ...retained, ...values });
       return null;
     };
@@ -70,12 +70,12 @@ describe('deletion requests', () => {
     throw new assert.AssertionError({ message: `expected ${reason}` });
   };
   const stateOf = async (id = 1): Promise<string | undefined> => (await store.deletions.find(id))?.state;
-  const taskEnds = (exitstatus: string): void =>
+  const finishTask = (exitstatus: string): void =>
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'stopped', exitstatus });
   /** Simulates a user changing the guest in Proxmox. */
   const configure = (values: object): void =>
     cluster.setConfig('pve1', 'qemu', 105, {
-      ...(cluster.answers.get('/nodes/pve1/qemu/105/config') as object),
+      ...(cluster.responses.get('/nodes/pve1/qemu/105/config') as object),
       ...values,
     });
   const approved = async (): Promise<void> => {
@@ -87,7 +87,7 @@ describe('deletion requests', () => {
     const request = await service.deletions.request(cluster, mira, wish);
     assert.deepEqual([request.state, request.requested_by, request.tagged], ['pending', 'mira', 1]);
     assert.equal(
-      (cluster.answers.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags,
+      (cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags,
       'prod;db;proxbox-pending-deletion',
     );
     await service.deletions.approve(1, tom, target);
@@ -97,7 +97,7 @@ describe('deletion requests', () => {
     assert.deepEqual(cluster.destroys, ['/nodes/pve1/qemu/105?purge=1']);
     await clock.advance(5_000);
     assert.equal(await stateOf(), 'executing', 'it has not succeeded before Proxmox finished');
-    taskEnds('OK');
+    finishTask('OK');
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'succeeded');
     assert.deepEqual(journal.lines, [
@@ -147,20 +147,20 @@ describe('deletion requests', () => {
 
     it('cannot be approved with a key that the requester created or rotated', async () => {
       await service.deletions.request(cluster, mira, wish);
-      for (const maker of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
+      for (const issuer of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
         await rejected(
-          service.deletions.approve(1, { ...tom, keyMadeBy: maker, keyMakers: [maker] }, target),
+          service.deletions.approve(1, { ...tom, keyIssuer: issuer, keyIssuers: [issuer] }, target),
           403,
           'key_made_by_requester',
         );
       await rejected(
-        service.deletions.approve(1, { ...tom, keyMadeBy: 'zed', keyMakers: ['zed', 'mira'] }, target),
+        service.deletions.approve(1, { ...tom, keyIssuer: 'zed', keyIssuers: ['zed', 'mira'] }, target),
         403,
         'key_made_by_requester',
       );
       assert.ok(journal.lines.includes('tom deletion_request_approve qemu/105 blocked'));
       assert.equal(
-        (await service.deletions.approve(1, { ...tom, keyMadeBy: 'anna', keyMakers: ['anna'] }, target))
+        (await service.deletions.approve(1, { ...tom, keyIssuer: 'anna', keyIssuers: ['anna'] }, target))
           .state,
         'approved',
       );
@@ -227,14 +227,14 @@ describe('deletion requests', () => {
 
   describe('after they are claimed', () => {
     /** Runs a callback between the claim and the destroy. */
-    const afterClaim = (what: () => void): void => {
+    const afterClaim = (label: () => void): void => {
       const begin = journal.begin.bind(journal);
       journal.begin = (action) => {
-        if (action.action === 'deletion_request_execute') what();
+        if (action.action === 'deletion_request_execute') label();
         return begin(action);
       };
     };
-    const moments: readonly (readonly [string, () => void, number, string])[] = [
+    const cases: readonly (readonly [string, () => void, number, string])[] = [
       [
         'write access was disabled',
         () => (settings = settingsWith({ writesEnabled: false })),
@@ -250,8 +250,8 @@ describe('deletion requests', () => {
       ['the guest was changed', () => configure({ name: 'payroll-prod' }), 409, 'guest_changed'],
       ['the guest was started', () => cluster.change(105, { status: 'running' }), 409, 'guest_not_stopped'],
     ];
-    for (const [what, change, status, reason] of moments)
-      it(`do not destroy the guest when ${what}`, async () => {
+    for (const [label, change, status, reason] of cases)
+      it(`do not destroy the guest when ${label}`, async () => {
         await approved();
         afterClaim(change);
         await rejected(service.executor.execute(1, tom, target), status, reason);
@@ -287,8 +287,8 @@ describe('deletion requests', () => {
 
   it('require the exact target to be repeated for approval and execution', async () => {
     await service.deletions.request(cluster, mira, wish);
-    for (const wrong of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
-      await rejected(service.deletions.approve(1, tom, { ...target, ...wrong }), 409, 'target_mismatch');
+    for (const invalid of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
+      await rejected(service.deletions.approve(1, tom, { ...target, ...invalid }), 409, 'target_mismatch');
     await service.deletions.approve(1, tom, target);
     await rejected(service.executor.execute(1, tom, { ...target, vmid: 106 }), 409, 'target_mismatch');
     await rejected(service.deletions.approve(99, tom, target), 404, 'deletion_request_unknown');
@@ -307,7 +307,7 @@ describe('deletion requests', () => {
     await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
     await rejected(service.deletions.reject(1, tom, 'too late'), 409, 'wrong_state');
     await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
-    taskEnds('unexpected status');
+    finishTask('unexpected status');
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'failed');
     await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
@@ -336,7 +336,7 @@ describe('deletion requests', () => {
       [rejected.state, rejected.reject_reason, rejected.tagged],
       ['rejected', 'still needed', 0],
     );
-    assert.equal((cluster.answers.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags, 'prod;db');
+    assert.equal((cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags, 'prod;db');
   });
 
   it('can be withdrawn by the requester', async () => {
@@ -347,28 +347,28 @@ describe('deletion requests', () => {
   it('expire with the reason TTL', async () => {
     await service.deletions.request(cluster, mira, wish);
     await clock.advance(7 * dayMs - 1);
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     assert.equal(await stateOf(), 'pending');
     await clock.advance(1);
     await rejected(service.deletions.approve(1, tom, target), 409, 'expired');
     const record = await store.deletions.find(1);
     assert.deepEqual([record?.state, record?.reject_reason, record?.tagged], ['rejected', 'TTL', 0]);
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     assert.equal(journal.lines.filter((line) => line.includes('reject')).length, 1);
   });
 
   it("do not expire by the aggregator's clock alone", async () => {
     await service.deletions.request(cluster, mira, wish);
-    const rightClock = clock;
+    const correctClock = clock;
     // The aggregator starts with a clock that is 40 days ahead.
-    clock = new FakeClock(rightClock.now() + 40 * dayMs);
+    clock = new FakeClock(correctClock.now() + 40 * dayMs);
     service = startProcess('two');
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     await settle();
     assert.equal(await stateOf(), 'pending');
     assert.equal((await service.deletions.approve(1, tom, target)).state, 'approved');
     cluster.set('/nodes', []);
-    clock = new FakeClock(rightClock.now() + 80 * dayMs);
+    clock = new FakeClock(correctClock.now() + 80 * dayMs);
     service = startProcess('three');
     await rejected(service.executor.execute(1, tom, target), 409, 'expired');
     assert.equal(await stateOf(), 'approved', 'the cluster did not confirm the time');
@@ -379,7 +379,7 @@ describe('deletion requests', () => {
     await clock.advance(6 * dayMs);
     await service.deletions.approve(1, tom, target);
     await clock.advance(7 * dayMs - 1);
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     await settle();
     assert.equal(await stateOf(), 'approved', 'an approval restarts the expiry period');
     await clock.advance(1);
@@ -394,7 +394,7 @@ describe('deletion requests', () => {
   it('are rejected by the cleanup when the approval is too old', async () => {
     await approved();
     await clock.advance(7 * dayMs);
-    await service.cleanup.round();
+    await service.cleanup.runOnce();
     await settle();
     assert.equal(await stateOf(), 'rejected');
   });
@@ -428,7 +428,7 @@ describe('deletion requests', () => {
             'pve2',
             'qemu',
             105,
-            cluster.answers.get('/nodes/pve1/qemu/105/config') as object,
+            cluster.responses.get('/nodes/pve1/qemu/105/config') as object,
           );
         },
         'guest_moved',
@@ -445,8 +445,8 @@ describe('deletion requests', () => {
         'not_quorate',
       ],
     ];
-    for (const [what, change, reason] of changes)
-      it(`are not executed when it ${what}`, async () => {
+    for (const [label, change, reason] of changes)
+      it(`are not executed when it ${label}`, async () => {
         await approved();
         change();
         await rejected(service.executor.execute(1, tom, target), 409, reason);
@@ -460,8 +460,8 @@ describe('deletion requests', () => {
       ['another disk', () => configure({ scsi1: 'local-lvm:vm-105-disk-1,size=1T' }), ['scsi1']],
       ['other HA rules', () => cluster.set('/cluster/ha/rules', []), ['HA']],
     ];
-    for (const [what, change, parts] of since)
-      it(`are not approved when it has ${what}`, async () => {
+    for (const [label, change, parts] of since)
+      it(`are not approved when it has ${label}`, async () => {
         await service.deletions.request(cluster, mira, wish);
         change();
         const compared = await service.deletions.compare(1);
@@ -513,21 +513,21 @@ describe('deletion requests', () => {
     const isLocked = () =>
       Promise.reject(new HttpFailure('httpError', 'pve1', 'VM is locked', { httpStatus: 500 }));
     /** Executes a request that Proxmox rejects, either in its response or in its task. */
-    const executeAndFail = async (what: 'answer' | 'task'): Promise<void> => {
-      const take = cluster.onDestroy;
-      if (what === 'answer') cluster.onDestroy = isLocked;
+    const executeAndFail = async (label: 'answer' | 'task'): Promise<void> => {
+      const applyWrite = cluster.onDestroy;
+      if (label === 'answer') cluster.onDestroy = isLocked;
       const execution = service.executor.execute(1, tom, target);
-      const reported = what === 'answer' ? rejected(execution, 502, 'proxmox_error') : execution;
-      if (what === 'task') taskEnds('VM is locked (backup)');
+      const reported = label === 'answer' ? rejected(execution, 502, 'proxmox_error') : execution;
+      if (label === 'task') finishTask('VM is locked (backup)');
       await clock.advance(5_000);
       await reported;
-      cluster.onDestroy = take;
+      cluster.onDestroy = applyWrite;
     };
 
-    for (const what of ['answer', 'task'] as const)
-      it(`stay approved with the reason until a user executes them again (error in the ${what})`, async () => {
+    for (const label of ['answer', 'task'] as const)
+      it(`stay approved with the reason until a user executes them again (error in the ${label})`, async () => {
         await approved();
-        await executeAndFail(what);
+        await executeAndFail(label);
         const record = await store.deletions.find(1);
         assert.deepEqual([record?.state, record?.authorizer, record?.executed_by], ['approved', 'tom', null]);
         assert.match(
@@ -536,7 +536,7 @@ describe('deletion requests', () => {
         );
         assert.ok(journal.lines.includes('tom deletion_request_execute qemu/105 failed'));
         await clock.advance(60 * 60_000);
-        await service.cleanup.round();
+        await service.cleanup.runOnce();
         await clock.advance(5_000);
         assert.equal(cluster.destroys.length, 1, 'nothing is sent automatically');
         await rejected(
@@ -547,7 +547,7 @@ describe('deletion requests', () => {
         cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'running' });
         await service.executor.execute(1, tom, target);
         cluster.change(105, null);
-        taskEnds('OK');
+        finishTask('OK');
         await clock.advance(5_000);
         assert.deepEqual([await stateOf(), cluster.destroys.length], ['succeeded', 2]);
       });
@@ -575,14 +575,14 @@ describe('deletion requests', () => {
   describe('when the response is lost', () => {
     beforeEach(async () => {
       await approved();
-      cluster.onDestroy = () => Promise.reject(lost());
+      cluster.onDestroy = () => Promise.reject(lostResponse());
     });
 
     it('follow the task if there is one', async () => {
       cluster.tasksStartWithNextCall = true;
       cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmdestroy', starttime: clock.now() / 1000 }]);
       assert.equal((await service.executor.execute(1, tom, target)).upid, null);
-      taskEnds('OK');
+      finishTask('OK');
       await clock.advance(3_000);
       assert.equal(await stateOf(), 'succeeded');
       assert.equal((await store.deletions.find(1))?.upid, upid);
@@ -605,13 +605,13 @@ describe('deletion requests', () => {
     });
 
     it('wait for an unreachable cluster without reporting success', async () => {
-      cluster.set('/nodes/pve1/tasks', lost());
+      cluster.set('/nodes/pve1/tasks', lostResponse());
       await service.executor.execute(1, tom, target);
-      cluster.set('/cluster/nextid?vmid=105', lost());
+      cluster.set('/cluster/nextid?vmid=105', lostResponse());
       await clock.advance(30 * 60_000);
       assert.equal(await stateOf(), 'executing');
       cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmdestroy', starttime: clock.now() / 1000 }]);
-      taskEnds('OK');
+      finishTask('OK');
       await clock.advance(3_000);
       assert.equal(await stateOf(), 'succeeded');
     });
@@ -622,9 +622,9 @@ describe('deletion requests', () => {
     await service.executor.execute(1, tom, target);
     // The first process dies silently: its timers never fire again.
     clock = new FakeClock(clock.now() + 31_000);
-    taskEnds('OK');
+    finishTask('OK');
     const other = startProcess('two');
-    await other.cleanup.round();
+    await other.cleanup.runOnce();
     await settle();
     assert.equal(await stateOf(), 'succeeded');
     assert.equal(cluster.destroys.length, 1);
@@ -637,9 +637,9 @@ describe('deletion requests', () => {
     const ending = service.dispose();
     await clock.advance(2_000);
     await ending;
-    taskEnds('OK');
+    finishTask('OK');
     const next = startProcess('two');
-    await next.cleanup.round();
+    await next.cleanup.runOnce();
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'succeeded');
     assert.equal(cluster.destroys.length, 1);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { sendRemoval } from '../../../../src/aggregator/changes/operations/sendRemoval.ts';
+import { sendDelete } from '../../../../src/aggregator/changes/operations/sendRemoval.ts';
 import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendVerb.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
 import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestVerb.ts';
@@ -27,15 +27,15 @@ function filesWith(pattern: RegExp, among = (file: string): boolean => file !== 
 }
 
 /** Matches code that could send a destroy, which requires the symbol that names the method. */
-const canSend = /\bsendDestroy\b/;
+const destroySymbol = /\bsendDestroy\b/;
 /** Matches ways to obtain a symbol without naming it. */
-const findsSymbols = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
-const passesOn = ['aggregator/createReaders.ts', 'aggregator/collect/endpointSet.ts', 'pve/pveClient.ts'];
+const symbolReflection = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
+const forwardingFiles = ['aggregator/createReaders.ts', 'aggregator/collect/endpointSet.ts', 'pve/pveClient.ts'];
 
 describe('the ability to destroy a guest', () => {
   it('is limited to two modules, plus one that deletes snapshots and stops tasks', () => {
     assert.deepEqual(
-      filesWith(canSend).filter((file) => !passesOn.includes(file)),
+      filesWith(destroySymbol).filter((file) => !forwardingFiles.includes(file)),
       [
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
@@ -46,7 +46,7 @@ describe('the ability to destroy a guest', () => {
 
   it('is not among the calls that guest operations may send', () => {
     const calls = Object.values(guestOperations).map(({ call }: GuestOperationDeclaration) => {
-      const { path, parameters = [], isRemoval } = call;
+      const { path, parameters = [], isDelete: isRemoval } = call;
       const paths = typeof path === 'string' ? path : Object.values(path).join(' ');
       return [isRemoval === true ? 'removes' : '', paths, ...parameters].join(' ').trim();
     });
@@ -84,7 +84,7 @@ describe('the ability to destroy a guest', () => {
       '/cluster/ha/rules/a/b',
       '/nodes/pve1/storage/local/content/x',
     ])
-      assert.throws(() => sendRemoval(cluster, path), /not on the allowlist/, path);
+      assert.throws(() => sendDelete(cluster, path), /not on the allowlist/, path);
     assert.deepEqual(cluster.destroys, []);
   });
 
@@ -111,11 +111,11 @@ describe('the ability to destroy a guest', () => {
       [],
     );
     assert.equal(typeof endpoints[sendDestroy], 'function');
-    assert.deepEqual(filesWith(findsSymbols), []);
+    assert.deepEqual(filesWith(symbolReflection), []);
   });
 
   it('is passed on only by the client and its endpoint selection', () => {
-    for (const file of passesOn) assert.ok(filesWith(canSend).includes(file), file);
+    for (const file of forwardingFiles) assert.ok(filesWith(destroySymbol).includes(file), file);
     // Any other route to a destroy would have to name this type or the HTTP method.
     assert.deepEqual(filesWith(/\bPve(Destroyer|Endpoint)\b/), [
       'aggregator/changes/intentCluster.ts',
@@ -125,9 +125,9 @@ describe('the ability to destroy a guest', () => {
       'aggregator/createReaders.ts',
       'pve/pveClient.ts',
     ]);
-    const talksToProxmox = (file: string): boolean =>
+    const callsProxmox = (file: string): boolean =>
       /^(pve|aggregator\/(collect|changes|model|createReaders))\b/.test(file);
-    assert.deepEqual(filesWith(/['"`]DELETE['"`]/, talksToProxmox), ['pve/pveClient.ts']);
+    assert.deepEqual(filesWith(/['"`]DELETE['"`]/, callsProxmox), ['pve/pveClient.ts']);
   });
 
   it('is detected in another module, however it is imported', () => {
@@ -136,9 +136,9 @@ describe('the ability to destroy a guest', () => {
       `const { [sendDestroy]: away } = clusters[0].destroyer; away('/x')`,
       `import { sendDestroy as other } from '../pve/pveClient.ts'`,
     ])
-      assert.match(text, canSend);
+      assert.match(text, destroySymbol);
     for (const text of ['Object.getOwnPropertySymbols(endpoints)', 'Reflect.ownKeys(endpoints)'])
-      assert.match(text, findsSymbols);
+      assert.match(text, symbolReflection);
   });
 
   it('is reached only from the executor of approved requests', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { deviceOptionMessages } from '../../../../src/aggregator/changes/guest/deviceOptionMessages.ts';
-import { optionForms } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
+import { optionFormats } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
 import { guestSettingMessages } from '../../../../src/aggregator/changes/guest/guestSettingMessages.ts';
 import { isPublicKey } from '../../../../src/aggregator/changes/guest/publicKey.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
@@ -33,12 +33,12 @@ interface Body {
 describe('the validation of disks, network interfaces and addresses', () => {
   const planned = async (kind: Kind, payload: object) => {
     const cluster = new FakeCluster();
-    const made =
+    const created =
       kind === 'lxc' ? { ostemplate: 'local:vztmpl/debian.tar.zst', storage: 'ceph', disk_gb: 4 } : {};
     const diff: IntentDiff = {
       op: 'create',
       kind,
-      payload: { vmid: 140, node: 'pve1', name: 'web-4', ...made, ...payload },
+      payload: { vmid: 140, node: 'pve1', name: 'web-4', ...created, ...payload },
     };
     const plan = await makePlan([diff], {
       cluster,
@@ -50,7 +50,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
     assert.ok(change);
     return { ...change.verdict, calls: change.prepared.calls };
   };
-  const card = (options: object) => ({ nics: [{ bridge: 'vmbr0', ...options }] });
+  const nic = (options: object) => ({ nics: [{ bridge: 'vmbr0', ...options }] });
   const disk = (options: object, key = 'scsi1') => ({
     disks: [{ key, storage: 'ceph', size_gib: 8, ...options }],
   });
@@ -59,7 +59,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
     [
       'an unknown model',
       'qemu',
-      card({ model: 'fast' }),
+      nic({ model: 'fast' }),
       messagePattern(guestSettingMessages.invalidOption, {
         text: 'model=fast',
         option: 'model',
@@ -69,41 +69,41 @@ describe('the validation of disks, network interfaces and addresses', () => {
     [
       'a broken MAC address',
       'qemu',
-      card({ macaddr: 'BC:24:11:00:01' }),
+      nic({ macaddr: 'BC:24:11:00:01' }),
       messagePattern(deviceOptionMessages.macAddress),
     ],
     [
       'a multicast MAC address',
       'qemu',
-      card({ virtio: 'BD:24:11:00:00:01' }),
+      nic({ virtio: 'BD:24:11:00:00:01' }),
       messagePattern(deviceOptionMessages.macAddress),
     ],
     [
       'an invalid MAC address for a container',
       'lxc',
-      card({ hwaddr: 'BC-24-11-00-00-01' }),
+      nic({ hwaddr: 'BC-24-11-00-00-01' }),
       messagePattern(deviceOptionMessages.macAddress),
     ],
     [
       'two models',
       'qemu',
-      card({ model: 'virtio', e1000: 'BC:24:11:00:00:01' }),
+      nic({ model: 'virtio', e1000: 'BC:24:11:00:00:01' }),
       messagePattern(guestSettingMessages.duplicateOption, { option: 'model' }),
     ],
     [
       'VLAN 0',
       'lxc',
-      card({ tag: 0 }),
+      nic({ tag: 0 }),
       messagePattern(guestSettingMessages.invalidOption, {
         option: 'tag',
         expected: deviceOptionMessages.integerBetween({ min: 1, max: 4094 }),
       }),
     ],
-    ['a large MTU', 'qemu', card({ mtu: 100_000 }), /mtu/],
+    ['a large MTU', 'qemu', nic({ mtu: 100_000 }), /mtu/],
     [
       'a name with a space',
       'lxc',
-      card({ name: 'eth 0' }),
+      nic({ name: 'eth 0' }),
       messagePattern(deviceOptionMessages.interfaceName),
     ],
     [
@@ -167,7 +167,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
     [
       'an address with an interface',
       'lxc',
-      card({ ip6: 'fe80::1%eth0/64' }),
+      nic({ ip6: 'fe80::1%eth0/64' }),
       messagePattern(guestSettingMessages.invalidAddress),
     ],
     [
@@ -177,8 +177,8 @@ describe('the validation of disks, network interfaces and addresses', () => {
       messagePattern(guestSettingMessages.duplicateInterfaceName, { name: 'eth1' }),
     ],
   ];
-  for (const [what, kind, payload, message] of rejected)
-    it(`blocks ${what}`, async () => {
+  for (const [label, kind, payload, message] of rejected)
+    it(`blocks ${label}`, async () => {
       const { verdict, findings } = await planned(kind, payload);
       assert.equal(verdict, 'blocked');
       assert.ok(
@@ -225,7 +225,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
       paths: Record<string, { put: { requestBody: { content: Record<string, Body> } } }>;
     };
     const differences: string[] = [];
-    let seen = 0;
+    let observed = 0;
     for (const kind of ['qemu', 'lxc'] as const) {
       const [body] = Object.values(
         paths[`/nodes/{node}/${kind}/{vmid}/config`]?.put.requestBody.content ?? {},
@@ -244,11 +244,11 @@ describe('the validation of disks, network interfaces and addresses', () => {
         const properties = body?.schema.properties ?? {};
         const reported = (properties[key] ?? properties[key.replace('0', '[n]')])?.['x-pve-format'];
         if (reported === undefined) continue;
-        for (const [name, form] of Object.entries(optionForms(kind, key))) {
+        for (const [name, form] of Object.entries(optionFormats(kind, key))) {
           const { type, enum: message, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
           // Added after Proxmox VE 9.1.
           if (name === 'ms-cert') continue;
-          seen += 1;
+          observed += 1;
           const samples: [string, boolean][] = [
             ...(message ?? []).map((keyword) => [keyword, true]),
             ...(message === undefined ? [] : [['nonsense', false]]),
@@ -273,12 +273,12 @@ describe('the validation of disks, network interfaces and addresses', () => {
           ] as [string, boolean][];
           if (reported[name] === undefined) differences.push(`${kind} ${key}: ${name} is unknown`);
           if (alias !== undefined) continue;
-          for (const [value, isRight] of samples)
-            if (form.takes(value) !== isRight) differences.push(`${kind} ${key}: ${name}=${value}`);
+          for (const [value, isCorrect] of samples)
+            if (form.accepts(value) !== isCorrect) differences.push(`${kind} ${key}: ${name}=${value}`);
         }
       }
     }
-    assert.ok(seen > 100, String(seen));
+    assert.ok(observed > 100, String(observed));
     assert.deepEqual(differences, []);
   });
 });

@@ -87,8 +87,8 @@ describe('the disks of a plan', () => {
     ['a root volume without a storage', 'lxc', {}, 'storage_content'],
     ['a folder of the node', 'lxc', { disks: [{ value: '/etc,mp=/mnt' }] }, 'volume_not_offered'],
   ];
-  for (const [what, kind, payload, code] of rejections)
-    it(`are blocked with ${what}`, async () => {
+  for (const [label, kind, payload, code] of rejections)
+    it(`are blocked with ${label}`, async () => {
       const verdict = await planned('create', kind, payload);
       assert.deepEqual([verdict.verdict, verdict.reason], ['blocked', code], verdict.message ?? '');
       if (kind === 'lxc' || 'disk_gb' in payload) return;
@@ -141,8 +141,8 @@ describe('the disks of a plan', () => {
     ['emptied', { key: 'scsi0', value: 'none,media=cdrom' }, 'disk_move_not_offered'],
     ['made a cloud-init drive', { key: 'scsi0', value: 'local-lvm:cloudinit' }, 'disk_move_not_offered'],
   ];
-  for (const [what, entry, code] of retained)
-    it(`cannot be ${what} if they already exist`, async () => {
+  for (const [label, entry, code] of retained)
+    it(`cannot be ${label} if they already exist`, async () => {
       const verdict = await planned('update', 'qemu', { disks: [entry] });
       assert.deepEqual(
         [verdict.verdict, verdict.reason, verdict.no_change],
@@ -198,8 +198,8 @@ describe('the disks of a plan', () => {
 
   it('may include only one cloud-init drive', async () => {
     const drive = (key: string) => ({ key, value: 'local-lvm:cloudinit' });
-    const made = await planned('create', 'qemu', { disks: [drive('ide0'), drive('ide2')] });
-    assert.equal(made.reason, 'cloud_init_drive_twice');
+    const created = await planned('create', 'qemu', { disks: [drive('ide0'), drive('ide2')] });
+    assert.equal(created.reason, 'cloud_init_drive_twice');
   });
 
   it('may specify each option only once', async () => {

@@ -8,7 +8,7 @@ import { FakeCluster } from './fakeCluster.ts';
 
 describe('a drain plan', () => {
   const free = { local_disks: [], local_resources: [] };
-  const silent = new HttpFailure('httpError', 'pve1:8006', 'no answer', { httpStatus: 500 });
+  const unresponsive = new HttpFailure('httpError', 'pve1:8006', 'no answer', { httpStatus: 500 });
   const three = () => {
     const cluster = new FakeCluster();
     for (const vmid of [105, 106, 107]) {
@@ -33,9 +33,9 @@ describe('a drain plan', () => {
       plan?.steps.at(-1)?.reason ?? '',
       messagePattern(migrationCheckMessages.hostDevices, { devices: 'usb0' }),
     );
-    const requested = cluster.gets.filter((path) => !path.endsWith('/migrate'));
+    const requested = cluster.readPaths.filter((path) => !path.endsWith('/migrate'));
     assert.deepEqual(requested, [...new Set(requested)]);
-    assert.equal(cluster.gets.length - requested.length, 3);
+    assert.equal(cluster.readPaths.length - requested.length, 3);
   });
 
   it('avoids a node that lacks the bridge of a guest that HA would also migrate', async () => {
@@ -82,8 +82,8 @@ describe('a drain plan', () => {
     const cluster = three();
     const clock = new FakeClock();
     const path = '/nodes/pve1/qemu/107/migrate';
-    cluster.set(path, silent);
-    const requested = () => cluster.gets.filter((one) => one === path).length;
+    cluster.set(path, unresponsive);
+    const requested = () => cluster.readPaths.filter((item) => item === path).length;
     const once = planDrain(cluster.api, 'pve1', clock);
     await settle();
     assert.equal(requested(), 1);
@@ -91,7 +91,7 @@ describe('a drain plan', () => {
     await clock.advance(1_000);
     assert.equal(operations(await once)?.find(([vmid]) => vmid === 107)?.[1], 'migrate');
 
-    cluster.set(path, silent);
+    cluster.set(path, unresponsive);
     const before = requested();
     const never = planDrain(cluster.api, 'pve1', clock);
     await clock.advance(60_000);

@@ -6,7 +6,7 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../../src/pve/pveClient.ts';
 
 /** One write that the fake cluster received. */
-export interface SeenWrite {
+export interface RecordedWrite {
   readonly method: string;
   readonly path: string;
   readonly params: PveParams;
@@ -19,16 +19,16 @@ export class FakeCluster implements IntentCluster {
   readonly key = 'lab';
   readonly endpointIds = [1];
   readonly users = ['root@pam'];
-  readonly answers = new Map<string, unknown>();
-  readonly writes: SeenWrite[] = [];
+  readonly responses = new Map<string, unknown>();
+  readonly writes: RecordedWrite[] = [];
   readonly destroys: string[] = [];
-  readonly gets: string[] = [];
+  readonly readPaths: string[] = [];
   /** Guests that exist but that the token cannot see. */
   readonly hidden = new Set<number>();
   /** Whether the listed tasks belong to the next call, and stay hidden until it arrives. */
   tasksStartWithNextCall = false;
   /** Handlers for subsequent writes and destroys. */
-  onWrite: (write: SeenWrite) => Promise<unknown> = (write) => Promise.resolve(this.take(write));
+  onWrite: (write: RecordedWrite) => Promise<unknown> = (write) => Promise.resolve(this.applyWrite(write));
   onDestroy: (path: string) => Promise<unknown> = () =>
     Promise.resolve('UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:');
 
@@ -133,8 +133,8 @@ export class FakeCluster implements IntentCluster {
     });
   }
 
-  set(path: string, answer: unknown): void {
-    this.answers.set(path, answer);
+  set(path: string, response: unknown): void {
+    this.responses.set(path, response);
   }
 
   setConfig(node: string, kind: 'qemu' | 'lxc', vmid: number, config: object): void {
@@ -142,8 +142,8 @@ export class FakeCluster implements IntentCluster {
   }
 
   /** Applies the settings of a PUT to the guest's configuration, as Proxmox does for a stopped guest. */
-  take({ method, path, params }: SeenWrite): null {
-    const before = this.answers.get(path);
+  applyWrite({ method, path, params }: RecordedWrite): null {
+    const before = this.responses.get(path);
     if (method === 'PUT' && before !== undefined && !(before instanceof Error)) {
       const { digest: _digest, delete: cleared, ...settings } = params;
       const config: Record<string, unknown> = { ...(before as object), ...settings };
@@ -165,7 +165,7 @@ export class FakeCluster implements IntentCluster {
 
   /** Changes rows of `/cluster/resources`. */
   change(vmid: number, fields: object | null): void {
-    const rows = this.answers.get('/cluster/resources') as Record<string, unknown>[];
+    const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
     this.set(
       '/cluster/resources',
       rows.flatMap((row) => (row.vmid !== vmid ? [row] : fields === null ? [] : [{ ...row, ...fields }])),
@@ -174,14 +174,14 @@ export class FakeCluster implements IntentCluster {
 
   readonly api = {
     get: async (path: string): Promise<unknown> => {
-      this.gets.push(path);
+      this.readPaths.push(path);
       if (this.tasksStartWithNextCall && /\/tasks\?/.test(path)) return [];
-      const answer =
-        this.answers.get(path) ?? this.#byPrefix(path) ?? this.#number(path) ?? this.#guest(path);
-      if (answer instanceof Error) throw answer;
-      if (answer === undefined)
+      const response =
+        this.responses.get(path) ?? this.#byPrefix(path) ?? this.#checkVmid(path) ?? this.#guest(path);
+      if (response instanceof Error) throw response;
+      if (response === undefined)
         throw new HttpFailure('httpError', 'pve1:8006', `no answer for ${path}`, { httpStatus: 500 });
-      return structuredClone(answer);
+      return structuredClone(response);
     },
     write: async (method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> => {
       const write = { method, path, params };
@@ -200,10 +200,10 @@ export class FakeCluster implements IntentCluster {
   };
 
   /** Responds to a VMID availability check, which, unlike the resource list, considers hidden guests. */
-  #number(path: string): unknown {
+  #checkVmid(path: string): unknown {
     const vmid = /^\/cluster\/nextid\?vmid=(\d+)$/.exec(path)?.[1];
     if (vmid === undefined) return undefined;
-    const rows = this.answers.get('/cluster/resources') as Record<string, unknown>[];
+    const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
     return rows.some((row) => row.vmid === Number(vmid)) || this.hidden.has(Number(vmid))
       ? new HttpFailure('httpError', 'pve1:8006', `VM ${vmid} already exists`, { httpStatus: 400 })
       : vmid;
@@ -211,36 +211,36 @@ export class FakeCluster implements IntentCluster {
 
   /** Returns a guest's default responses, derived from its configuration and its resource row. */
   #guest(path: string): unknown {
-    const [, guest = '', vmid, what] =
+    const [, guest = '', vmid, label] =
       /^(\/nodes\/[^/]+\/[a-z]+\/(\d+))\/(pending|status\/current)$/.exec(path) ?? [];
-    if (what === 'pending') {
-      const config = this.answers.get(`${guest}/config`);
+    if (label === 'pending') {
+      const config = this.responses.get(`${guest}/config`);
       if (config === undefined || config instanceof Error) return config;
       return Object.entries(config as object).map(([key, value]) => ({ key, value }));
     }
-    if (what === undefined) return undefined;
-    const rows = this.answers.get('/cluster/resources') as Record<string, unknown>[];
-    const row = rows.find((one) => one.vmid === Number(vmid));
+    if (label === undefined) return undefined;
+    const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
+    const row = rows.find((item) => item.vmid === Number(vmid));
     return row === undefined ? undefined : { status: row.status, vmid: row.vmid };
   }
 
   /** Returns the response set for a path, ignoring the query. */
   #byPrefix(path: string): unknown {
-    return this.answers.get(path.split('?', 1)[0] ?? path);
+    return this.responses.get(path.split('?', 1)[0] ?? path);
   }
 }
 
 /** Returns an actor with the given permissions; all permissions by default. */
 export function actorNamed(actor: string, permissions: readonly string[] | 'all' = 'all'): IntentActor {
-  const somebody: IntentActor = {
+  const otherActor: IntentActor = {
     actor,
     keyId: `key-${actor}`,
-    keyMadeBy: null,
-    keyMakers: [],
+    keyIssuer: null,
+    keyIssuers: [],
     has: (permission) => permissions === 'all' || permissions.includes(permission),
-    renewed: () => Promise.resolve(somebody),
+    refresh: () => Promise.resolve(otherActor),
   };
-  return somebody;
+  return otherActor;
 }
 
 export function settingsWith(changes: Partial<IntentSettings> = {}): IntentSettings {
@@ -254,6 +254,6 @@ export function settingsWith(changes: Partial<IntentSettings> = {}): IntentSetti
   };
 }
 
-export function lost(): HttpFailure {
+export function lostResponse(): HttpFailure {
   return new HttpFailure('connectionReset', 'pve1:8006', 'other side closed');
 }

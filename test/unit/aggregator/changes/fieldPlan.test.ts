@@ -5,7 +5,7 @@ import { publicKey } from '../../../support/publicKey.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
 type Kind = 'qemu' | 'lxc';
-type Way = 'make' | 'clone' | 'update';
+type ChangeMode = 'make' | 'clone' | 'update';
 
 /** A value for each field that differs from the current one. */
 const desired: Readonly<Record<string, unknown>> = {
@@ -37,7 +37,7 @@ const desired: Readonly<Record<string, unknown>> = {
   cloud_init: { ssh_keys: [publicKey] },
 };
 
-const base: Readonly<Record<Kind, Readonly<Record<Way, Readonly<Record<string, unknown>>>>>> = {
+const base: Readonly<Record<Kind, Readonly<Record<ChangeMode, Readonly<Record<string, unknown>>>>>> = {
   qemu: {
     make: { vmid: 140, node: 'pve1', name: 'web-4' },
     clone: { vmid: 140, node: 'pve1', name: 'web-4', template_vmid: 9000, full_clone: true },
@@ -54,7 +54,7 @@ describe('the fields of a plan', () => {
   let cluster: FakeCluster;
   beforeEach(() => {
     cluster = new FakeCluster();
-    const rows = cluster.answers.get('/cluster/resources') as object[];
+    const rows = cluster.responses.get('/cluster/resources') as object[];
     const lxc = { type: 'lxc', node: 'pve1', status: 'stopped' };
     cluster.set('/cluster/resources', [
       ...rows,
@@ -64,11 +64,11 @@ describe('the fields of a plan', () => {
     cluster.setConfig('pve1', 'lxc', 202, { hostname: 'mail', cores: 1, memory: 512, digest: 'd202' });
     cluster.setConfig('pve1', 'lxc', 9001, { hostname: 'small', digest: 'd9001' });
   });
-  const planned = async (kind: Kind, way: Way, payload: object) => {
+  const planned = async (kind: Kind, mode: ChangeMode, payload: object) => {
     const diff = {
-      op: way === 'update' ? ('update' as const) : ('create' as const),
+      op: mode === 'update' ? ('update' as const) : ('create' as const),
       kind,
-      payload: { ...base[kind][way], ...payload },
+      payload: { ...base[kind][mode], ...payload },
     };
     const plan = await makePlan([diff], {
       cluster,
@@ -89,15 +89,15 @@ describe('the fields of a plan', () => {
   });
 
   for (const kind of ['qemu', 'lxc'] as const)
-    for (const way of ['make', 'clone', 'update'] as const)
-      it(`either change a call or are blocked by name (${way}, ${kind})`, async () => {
-        const { calls: before } = await planned(kind, way, {});
+    for (const mode of ['make', 'clone', 'update'] as const)
+      it(`either change a call or are blocked by name (${mode}, ${kind})`, async () => {
+        const { calls: before } = await planned(kind, mode, {});
         for (const [field, sample] of Object.entries(desired)) {
           const value = field === 'disks' && kind === 'qemu' ? [{ key: 'scsi1', value: 'ceph:1' }] : sample;
           // These values are already in the base payload, or are Proxmox's default.
-          if (field in base[kind][way] || (field === 'unprivileged' && kind === 'lxc' && way === 'make'))
+          if (field in base[kind][mode] || (field === 'unprivileged' && kind === 'lxc' && mode === 'make'))
             continue;
-          const verdict = await planned(kind, way, { [field]: value });
+          const verdict = await planned(kind, mode, { [field]: value });
           if (verdict.verdict === 'blocked') {
             assert.match(verdict.message ?? '', /\w/);
             assert.notEqual(verdict.no_change, true, field);
@@ -105,7 +105,7 @@ describe('the fields of a plan', () => {
         }
       });
 
-  const ignored: readonly (readonly [Kind, Way, object, string])[] = [
+  const ignored: readonly (readonly [Kind, ChangeMode, object, string])[] = [
     ['qemu', 'update', { template_vmid: 9000 }, 'template_vmid'],
     ['qemu', 'update', { iso: 'local:iso/debian-13.iso' }, 'iso'],
     ['qemu', 'update', { storage: 'nosuch' }, 'storage'],
@@ -132,9 +132,9 @@ describe('the fields of a plan', () => {
     ['lxc', 'make', { iso: 'local:iso/debian-13.iso' }, 'iso'],
     ['lxc', 'make', { storage: 'ceph', rootfs: 'ceph:8', disk_gb: 9 }, 'disk_gb'],
   ];
-  for (const [kind, way, payload, field] of ignored)
-    it(`are blocked when they have no effect: ${JSON.stringify(payload)} (${way}, ${kind})`, async () => {
-      const verdict = await planned(kind, way, payload);
+  for (const [kind, mode, payload, field] of ignored)
+    it(`are blocked when they have no effect: ${JSON.stringify(payload)} (${mode}, ${kind})`, async () => {
+      const verdict = await planned(kind, mode, payload);
       assert.equal(verdict.verdict, 'blocked');
       assert.ok(
         verdict.findings.some(({ code, field: at }) => code === 'field_not_applied' && at === field),

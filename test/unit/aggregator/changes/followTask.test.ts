@@ -7,7 +7,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 
 describe('the result of a task', () => {
-  const endOf = (exitstatus: string | null | undefined) =>
+  const resultOf = (exitstatus: string | null | undefined) =>
     followTask(
       {
         get: async () => ({ status: 'stopped', ...(exitstatus === undefined ? {} : { exitstatus }) }),
@@ -18,18 +18,18 @@ describe('the result of a task', () => {
     );
 
   it('is a success for OK and for warnings', async () => {
-    assert.deepEqual(await endOf('OK'), { state: 'ok', warnings: 0 });
-    assert.deepEqual(await endOf('WARNINGS: 2'), { state: 'ok', warnings: 2 });
+    assert.deepEqual(await resultOf('OK'), { state: 'ok', warnings: 0 });
+    assert.deepEqual(await resultOf('WARNINGS: 2'), { state: 'ok', warnings: 2 });
   });
 
   it('is abandoned when Proxmox reports no status or an unexpected one', async () => {
     for (const none of [undefined, null, 'unexpected status'])
-      assert.deepEqual(await endOf(none), { state: 'abandoned', message: taskRunnerMessages.workerDied() });
+      assert.deepEqual(await resultOf(none), { state: 'abandoned', message: taskRunnerMessages.workerDied() });
   });
 
   it('is a failure for any other status', async () => {
     for (const status of ['', 'ok', 'interrupted by signal', 'command failed: OK'])
-      assert.equal((await endOf(status)).state, 'failed', status);
+      assert.equal((await resultOf(status)).state, 'failed', status);
   });
 
   it('includes the cause of a failed migration from its log', async () => {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { DeletionHarness, mira, target, tom, request } from './deletionHarness.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { Mortal, startProcess } from './mortalProcess.ts';
+import { KillSwitch, startProcess } from './mortalProcess.ts';
 
-const minute = 60_000;
+const minuteMs = 60_000;
 const steps = {
   deletion_request_create: 'pending',
   deletion_request_approve: 'approved',
@@ -13,12 +13,12 @@ const steps = {
 
 describe('an audit log entry whose process was killed', () => {
   /** Requests, approves and rejects in a process that dies after `contacts` I/O calls, then lets two others clean up. */
-  const scenario = async (contacts: number, diesAfter: boolean) => {
+  const scenario = async (ioCalls: number, isKilledAfter: boolean) => {
     const clock = new FakeClock();
     const { cluster } = new DeletionHarness();
     const world = { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
-    const mortal = new Mortal(contacts, diesAfter);
-    const { deletions } = startProcess('first', world, mortal);
+    const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
+    const { deletions } = startProcess('first', world, killSwitch);
     void (async () => {
       await deletions.request(cluster, mira, request);
       await deletions.approve(1, tom, target);
@@ -26,29 +26,29 @@ describe('an audit log entry whose process was killed', () => {
     })();
     await settle();
     const others = ['second', 'third'].map((owner) => startProcess(owner, world));
-    await clock.advance(9 * minute);
-    for (const { cleanup } of others) void cleanup.round();
+    await clock.advance(9 * minuteMs);
+    for (const { cleanup } of others) void cleanup.runOnce();
     await settle();
     const early = world.journal.entries.filter(({ result }) => result === null).length;
-    await clock.advance(2 * minute);
-    for (const { cleanup } of others) void cleanup.round();
+    await clock.advance(2 * minuteMs);
+    for (const { cleanup } of others) void cleanup.runOnce();
     await settle();
-    return { died: mortal.isDead, early, world };
+    return { died: killSwitch.isDead, early, world };
   };
 
-  for (const diesAfter of [false, true])
-    it(`is completed with the known result, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
-      const ends = new Set<string>();
+  for (const isKilledAfter of [false, true])
+    it(`is completed with the known result, when killed ${isKilledAfter ? 'right after' : 'before'} any I/O call`, async () => {
+      const results = new Set<string>();
       let wasOpen = 0;
-      for (let contacts = 0; ; contacts += 1) {
-        const { died, early, world } = await scenario(contacts, diesAfter);
+      for (let ioCalls = 0; ; ioCalls += 1) {
+        const { died, early, world } = await scenario(ioCalls, isKilledAfter);
         if (!died) break;
         wasOpen += early;
-        const where = `killed at I/O call ${contacts}`;
+        const where = `killed at I/O call ${ioCalls}`;
         const reached = (await world.store.deletions.history(1)).map((step) => step.to_state);
         for (const { action, result } of world.journal.entries) {
           assert.notEqual(result, null, `${where}: ${action} is open`);
-          ends.add(`${action} ${result}`);
+          results.add(`${action} ${result}`);
           if (action in steps)
             assert.equal(
               result === 'succeeded',
@@ -61,7 +61,7 @@ describe('an audit log entry whose process was killed', () => {
       // Every possible result must occur, or the test no longer covers the crash points.
       for (const action of Object.keys(steps))
         for (const result of ['succeeded', 'failed'])
-          assert.ok(ends.has(`${action} ${result}`), `${action} ${result}`);
-      assert.ok(ends.has('deletion_request_mark outcome_unknown'));
+          assert.ok(results.has(`${action} ${result}`), `${action} ${result}`);
+      assert.ok(results.has('deletion_request_mark outcome_unknown'));
     });
 });

@@ -4,7 +4,7 @@ import { haStepMessages } from '../../../../src/aggregator/changes/operations/ha
 import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { actorNamed, FakeCluster, lost } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 import { runKilledScenario, startProcess, type World } from './mortalProcess.ts';
 
@@ -15,7 +15,7 @@ const steps = [
 ] as const;
 
 /** Returns a fake cluster whose HA manager acts on a request after eight seconds. */
-function worldOf(clock: FakeClock): World {
+function createWorld(clock: FakeClock): World {
   const cluster = new FakeCluster();
   const setState = (state: string) =>
     cluster.set('/cluster/ha/status/current', [
@@ -36,25 +36,25 @@ function worldOf(clock: FakeClock): World {
 }
 
 const mira = actorNamed('mira');
-const command = { runUuid: 'run-1', steps, atOnce: 1 };
+const command = { runUuid: 'run-1', steps, concurrency: 1 };
 
 describe('a process that is killed during HA operations', () => {
-  const scenario = (contacts: number, diesAfter: boolean) =>
+  const scenario = (ioCalls: number, isKilledAfter: boolean) =>
     runKilledScenario(
-      worldOf(new FakeClock()),
-      { contacts, diesAfter, rounds: 10, taskPauseMs: 5_000 },
+      createWorld(new FakeClock()),
+      { ioCalls, isKilledAfter, rounds: 10, taskPauseMs: 5_000 },
       (service) => service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
-  for (const diesAfter of [false, true]) {
-    it(`sends each call once and completes the run, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
-      const ends = new Set<string>();
-      let contacts = 0;
-      for (; ; contacts += 1) {
-        const { died, world, run } = await scenario(contacts, diesAfter);
+  for (const isKilledAfter of [false, true]) {
+    it(`sends each call once and completes the run, when killed ${isKilledAfter ? 'right after' : 'before'} any I/O call`, async () => {
+      const results = new Set<string>();
+      let ioCalls = 0;
+      for (; ; ioCalls += 1) {
+        const { died, world, run } = await scenario(ioCalls, isKilledAfter);
         if (!died) break;
         const { cluster, journal } = world;
-        const where = `killed at I/O call ${contacts}`;
+        const where = `killed at I/O call ${ioCalls}`;
         assert.deepEqual(
           journal.entries.filter(({ result }) => result === null),
           [],
@@ -63,31 +63,31 @@ describe('a process that is killed during HA operations', () => {
         for (const [index, path] of ['/cluster/ha/resources/vm:105', '/cluster/ha/rules'].entries()) {
           const sent = cluster.writes.filter((write) => write.path === path).length;
           assert.ok(sent <= 1, `${where}: ${path} was sent ${sent} times`);
-          const item = run?.items.find((one) => one.item_index === index);
+          const item = run?.items.find((item) => item.item_index === index);
           if (item === undefined) {
             assert.equal(sent, 0, `${where}: there is no run, and ${path} was sent`);
             continue;
           }
-          ends.add(item.status);
-          const isGood = item.status === 'succeeded';
-          assert.equal(isGood, sent === 1, `${where}: ${item.op} ended ${item.status}, ${item.message}`);
+          results.add(item.status);
+          const isSuccess = item.status === 'succeeded';
+          assert.equal(isSuccess, sent === 1, `${where}: ${item.op} ended ${item.status}, ${item.message}`);
           assert.notEqual(item.ended_at_ms, null, where);
         }
       }
-      assert.ok(contacts > 30, `only ${contacts} crash points were tested`);
-      assert.deepEqual([...ends].sort(), ['succeeded']);
+      assert.ok(ioCalls > 30, `only ${ioCalls} crash points were tested`);
+      assert.deepEqual([...results].sort(), ['succeeded']);
     });
   }
 });
 
 describe('an HA operation whose response is lost', () => {
   /** Returns the step results when each write fails with this error, after or instead of taking effect. */
-  const endsWith = async (failure: HttpFailure, isTaken: boolean) => {
+  const resultsWith = async (failure: HttpFailure, isTaken: boolean) => {
     const clock = new FakeClock();
-    const world = worldOf(clock);
-    const take = world.cluster.onWrite;
+    const world = createWorld(clock);
+    const applyWrite = world.cluster.onWrite;
     world.cluster.onWrite = async (write) => {
-      if (isTaken) await take(write);
+      if (isTaken) await applyWrite(write);
       throw failure;
     };
     const service = startProcess('only', world);
@@ -97,11 +97,11 @@ describe('an HA operation whose response is lost', () => {
   };
 
   it('is verified by the HA configuration and status', async () => {
-    assert.deepEqual(await endsWith(lost(), true), [
+    assert.deepEqual(await resultsWith(lostResponse(), true), [
       ['succeeded', haStepMessages.stateSet({ state: 'stopped' })],
       ['succeeded', haStepMessages.sectionCreated()],
     ]);
-    assert.deepEqual(await endsWith(lost(), false), [
+    assert.deepEqual(await resultsWith(lostResponse(), false), [
       [
         'failed',
         `${operationStepMessages.responseLost({ error: 'other side closed' })} ${haStepMessages.resourceStatusOnNode({ state: 'started', node: 'pve1' })}`,
@@ -117,7 +117,7 @@ describe('an HA operation whose response is lost', () => {
     const rejected = new HttpFailure('forbidden', 'pve1:8006', 'Permission check failed (/, Sys.Console)', {
       httpStatus: 403,
     });
-    const [state] = (await endsWith(rejected, false)) ?? [];
+    const [state] = (await resultsWith(rejected, false)) ?? [];
     assert.deepEqual(state, [
       'failed',
       `${changeServiceMessages.proxmoxError({ error: 'Permission check failed (/, Sys.Console)' })} ${changeServiceMessages.nothingChanged()}`,
@@ -126,7 +126,7 @@ describe('an HA operation whose response is lost', () => {
 
   it('requires manage_ha rather than operate_guests', async () => {
     const clock = new FakeClock();
-    const world = worldOf(clock);
+    const world = createWorld(clock);
     const service = startProcess('only', world);
     const tom = actorNamed('tom', ['view', 'operate_guests']);
     const cluster = service.chooseCluster({ cluster: 'lab' });

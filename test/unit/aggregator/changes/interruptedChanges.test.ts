@@ -3,9 +3,9 @@ import { applyResultMessages } from '../../../../src/aggregator/changes/apply/ap
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { actorNamed, FakeCluster, lost } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { Mortal, startProcess, type World } from './mortalProcess.ts';
+import { KillSwitch, startProcess, type World } from './mortalProcess.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmclone:9000:root@pam:';
 const task = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
@@ -37,22 +37,22 @@ describe('an intent change interrupted by a crash', () => {
   });
 
   /** Kills the aggregator as soon as Proxmox has received the call, and then applies the effect of the call. */
-  const killedAtCall = async (diff: IntentDiff, happens: () => void, answer: unknown = null) => {
+  const killedAtCall = async (diff: IntentDiff, effect: () => void, response: unknown = null) => {
     const { cluster, clock, store } = world;
-    const mortal = new Mortal(Number.POSITIVE_INFINITY, true);
+    const killSwitch = new KillSwitch(Number.POSITIVE_INFINITY, true);
     cluster.onWrite = async () => {
-      happens();
-      mortal.isDead = answer === null;
-      return answer;
+      effect();
+      killSwitch.isDead = response === null;
+      return response;
     };
     const command = { runUuid: 'run-1', planHash: null, diffs: [diff] };
-    const first = startProcess('first', world, mortal);
+    const first = startProcess('first', world, killSwitch);
     await first.apply.start(first.chooseCluster({ cluster: 'lab' }), actorNamed('mira'), command);
     await clock.advance(5_000);
-    mortal.isDead = true;
+    killSwitch.isDead = true;
     await clock.advance(31_000);
     const { cleanup } = startProcess('second', world);
-    void cleanup.round();
+    void cleanup.runOnce();
     await settle();
     return async (afterMs: number) => {
       await clock.advance(afterMs);
@@ -61,12 +61,12 @@ describe('an intent change interrupted by a crash', () => {
       return item;
     };
   };
-  const guestHas = (config: object): void =>
+  const setGuestConfig = (config: object): void =>
     world.cluster.set('/nodes/pve1/qemu/106/config', { name: 'web-01', cores: 2, ...config });
 
   it('is reported as done immediately when all settings are applied', async () => {
     const itemAfter = await killedAtCall(update, () =>
-      guestHas({ name: 'web-9', tags: 'web', description: 'front' }),
+      setGuestConfig({ name: 'web-9', tags: 'web', description: 'front' }),
     );
     const item = await itemAfter(1_000);
     assert.deepEqual([item.status, item.outcome], ['succeeded', 'done']);
@@ -86,7 +86,7 @@ describe('an intent change interrupted by a crash', () => {
   });
 
   it('is partly done and lists the missing settings when only some are applied', async () => {
-    const itemAfter = await killedAtCall(update, () => guestHas({ name: 'web-9' }));
+    const itemAfter = await killedAtCall(update, () => setGuestConfig({ name: 'web-9' }));
     assert.match((await itemAfter(60_000)).message ?? '', messagePattern(applyResultMessages.recovering));
     const item = await itemAfter(10 * 60_000);
     assert.deepEqual([item.status, item.outcome], ['failed', 'partly_done']);
@@ -109,7 +109,7 @@ describe('an intent change interrupted by a crash', () => {
 
   it('is unknown when the guest cannot be read', async () => {
     const itemAfter = await killedAtCall(update, () =>
-      world.cluster.set('/nodes/pve1/qemu/106/pending', lost()),
+      world.cluster.set('/nodes/pve1/qemu/106/pending', lostResponse()),
     );
     assert.equal((await itemAfter(10 * 60_000)).outcome, 'unknown');
   });
@@ -125,7 +125,7 @@ describe('an intent change interrupted by a crash', () => {
         description: `password: ${secret}`,
       },
     };
-    const itemAfter = await killedAtCall(diff, () => guestHas({ name: 'web-9' }));
+    const itemAfter = await killedAtCall(diff, () => setGuestConfig({ name: 'web-9' }));
     const item = await itemAfter(1_000);
     assert.deepEqual([item.outcome, item.message], ['done', applyResultMessages.changed({ keys: 'name' })]);
     assert.doesNotMatch(item.options_json ?? '', /hunter2/);
@@ -179,9 +179,9 @@ describe('an operation interrupted by a crash', () => {
     cluster.setNodeClock('pve1', clock);
     const start = 'UPID:pve1:0001:0002:69200000:qmstart:105:root@pam:';
     cluster.tasksStartWithNextCall = true;
-    const mortal = new Mortal(Number.POSITIVE_INFINITY, true);
+    const killSwitch = new KillSwitch(Number.POSITIVE_INFINITY, true);
     cluster.onWrite = async () => {
-      mortal.isDead = true;
+      killSwitch.isDead = true;
       return start;
     };
     cluster.set('/nodes/pve1/tasks', [{ upid: start, type: 'qmstart', starttime: clock.now() / 1000 }]);
@@ -189,13 +189,13 @@ describe('an operation interrupted by a crash', () => {
     cluster.set(`${path}/log`, []);
     // The task has ended, and the guest is not up yet.
     cluster.set(`${path}/status`, { status: 'stopped', exitstatus: 'OK' });
-    const first = startProcess('first', world, mortal);
+    const first = startProcess('first', world, killSwitch);
     const steps = [{ verb: 'start', vmid: 105 }] as const;
     await first.operate.start(first.chooseCluster({ cluster: 'lab' }), actorNamed('mira'), {
-      ...{ runUuid: 'run-1', steps, atOnce: 1 },
+      ...{ runUuid: 'run-1', steps, concurrency: 1 },
     });
     await clock.advance(31_000);
-    void startProcess('second', world).cleanup.round();
+    void startProcess('second', world).cleanup.runOnce();
     for (let polls = 0; polls < 8; polls += 1) {
       await clock.advance(10_000);
       assert.deepEqual(await store.runs.abandoned(clock.now()), [], `after ${polls * 10} s`);

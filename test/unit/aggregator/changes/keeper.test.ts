@@ -3,13 +3,13 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { DeletionHarness, destroyUpid, mira, target, tom } from './deletionHarness.ts';
-import { lost } from './fakeCluster.ts';
+import { lostResponse } from './fakeCluster.ts';
 
-const minute = 60_000;
-const dayMs = 24 * 60 * minute;
+const minuteMs = 60_000;
+const dayMs = 24 * 60 * minuteMs;
 
 /** Lets the current process die silently, so that its timers never fire again. */
-function dies(harness: DeletionHarness, forMs: number): void {
+function killProcess(harness: DeletionHarness, forMs: number): void {
   harness.clock = new FakeClock(harness.clock.now() + forMs);
   harness.cluster.setNodeClock('pve1', harness.clock);
 }
@@ -26,13 +26,13 @@ describe('the cleanup scheduler', () => {
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
     await harness.service.deletions.request(harness.cluster, mira, { ...other, reason: 'x', runUuid: null });
-    dies(harness, 7 * dayMs - minute);
-    harness.taskIs(lost());
+    killProcess(harness, 7 * dayMs - minuteMs);
+    harness.setTaskStatus(lostResponse());
     const { cleanup } = harness.process('two');
     cleanup.start();
     await settle();
     assert.equal((await harness.record(2)).state, 'pending');
-    await harness.clock.advance(2 * minute);
+    await harness.clock.advance(2 * minuteMs);
     cleanup.dispose();
     assert.equal((await harness.record(1)).state, 'executing');
     assert.deepEqual(
@@ -45,14 +45,14 @@ describe('the cleanup scheduler', () => {
     const scenario = async (): Promise<void> => {
       await harness.approved();
       await harness.service.executor.execute(1, tom, target);
-      harness.taskIs(lost());
+      harness.setTaskStatus(lostResponse());
     };
 
     it('reports an unknown result after a timeout, which unblocks the guest', async () => {
       await scenario();
-      await harness.clock.advance(14 * minute);
+      await harness.clock.advance(14 * minuteMs);
       assert.equal((await harness.record()).state, 'executing');
-      await harness.clock.advance(2 * minute);
+      await harness.clock.advance(2 * minuteMs);
       const record = await harness.record();
       assert.equal(record.state, 'failed');
       assert.match(
@@ -70,16 +70,16 @@ describe('the cleanup scheduler', () => {
     it('reports success when the VMID is free', async () => {
       await scenario();
       harness.cluster.change(105, null);
-      await harness.clock.advance(16 * minute);
+      await harness.clock.advance(16 * minuteMs);
       assert.equal((await harness.record()).state, 'succeeded');
     });
 
     it('keeps waiting while the whole cluster is unreachable', async () => {
       await scenario();
-      harness.cluster.set('/cluster/nextid?vmid=105', lost());
-      await harness.clock.advance(60 * minute);
+      harness.cluster.set('/cluster/nextid?vmid=105', lostResponse());
+      await harness.clock.advance(60 * minuteMs);
       assert.equal((await harness.record()).state, 'executing');
-      harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
+      harness.setTaskStatus({ status: 'stopped', exitstatus: 'OK' });
       await harness.clock.advance(2_000);
       assert.deepEqual(
         [(await harness.record()).state, (await harness.record()).upid],
@@ -129,16 +129,16 @@ describe('the rounds of the cleanup scheduler', () => {
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
     const before = await harness.record();
-    dies(harness, dayMs);
-    let isAway = true;
+    killProcess(harness, dayMs);
+    let isUnavailable = true;
     const { cleanup } = harness.process('two', () =>
-      isAway ? Promise.reject(new Error('the store is unavailable')) : Promise.resolve(),
+      isUnavailable ? Promise.reject(new Error('the store is unavailable')) : Promise.resolve(),
     );
-    await cleanup.round();
+    await cleanup.runOnce();
     await settle();
     assert.deepEqual(await harness.record(), before);
-    isAway = false;
-    await cleanup.round();
+    isUnavailable = false;
+    await cleanup.runOnce();
     await settle();
     assert.notEqual((await harness.record()).lease_owner, before.lease_owner);
   });

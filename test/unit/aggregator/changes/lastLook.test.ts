@@ -17,7 +17,7 @@ describe('the final check before a destroy', () => {
       return begin(action);
     };
   };
-  const ended = async (reason: RegExp): Promise<void> => {
+  const finished = async (reason: RegExp): Promise<void> => {
     const record = await harness.record();
     assert.deepEqual([record.state, record.destroy_sent_at_ms], ['approved', null]);
     assert.match(record.error ?? '', reason);
@@ -35,24 +35,24 @@ describe('the final check before a destroy', () => {
       harness.settings = settingsWith({ writesEnabled: false });
     });
     await assertRejected(harness.service.executor.execute(1, tom, target), 403, 'writes_disabled');
-    await ended(messagePattern(changeServiceMessages.writesDisabled));
+    await finished(messagePattern(changeServiceMessages.writesDisabled));
   });
 
   it('fails when the guest was started', async () => {
     onClaim(() => harness.cluster.change(105, { status: 'running' }));
     await assertRejected(harness.service.executor.execute(1, tom, target), 409, 'guest_not_stopped');
-    await ended(messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }));
+    await finished(messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }));
   });
 
   it('fails when the guest was changed', async () => {
     onClaim(() =>
       harness.cluster.setConfig('pve1', 'qemu', 105, {
-        ...(harness.cluster.answers.get('/nodes/pve1/qemu/105/config') as object),
+        ...(harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as object),
         scsi1: 'local-lvm:vm-105-disk-1,size=1T',
       }),
     );
     await assertRejected(harness.service.executor.execute(1, tom, target), 409, 'guest_changed');
-    await ended(messagePattern(approvalRequestMessages.changedSinceApproval));
+    await finished(messagePattern(approvalRequestMessages.changedSinceApproval));
   });
 });
 

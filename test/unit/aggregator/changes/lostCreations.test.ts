@@ -8,7 +8,7 @@ import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const clone: IntentDiff = {
@@ -39,13 +39,13 @@ describe('a creation whose response is lost', () => {
     cluster.set('/nodes/pve1/tasks', []);
     cluster.tasksStartWithNextCall = true;
     cluster.onWrite = async (write) => {
-      if (write.method === 'POST') throw lost();
-      return cluster.take(write);
+      if (write.method === 'POST') throw lostResponse();
+      return cluster.applyWrite(write);
     };
   });
 
   /** Sets the task list, with the log and state of each task. */
-  const tasksAre = (...tasks: (readonly [upid: string, log: string, isRunning: boolean])[]): void => {
+  const setTasks = (...tasks: (readonly [upid: string, log: string, isRunning: boolean])[]): void => {
     const row = ([upid, , isRunning]: (typeof tasks)[number]) => ({
       upid,
       type: upid.split(':')[5],
@@ -64,7 +64,7 @@ describe('a creation whose response is lost', () => {
   };
   const apply = async (diff: IntentDiff, waitMs = 30_000) => {
     const service = new IntentService({
-      mayAct: () => Promise.resolve(true),
+      hasAnyPermission: () => Promise.resolve(true),
       clusters: [cluster],
       store,
       journal: new MemoryJournal(),
@@ -88,7 +88,7 @@ describe('a creation whose response is lost', () => {
   const settingsCall = 'PUT /nodes/pve1/qemu/140/config';
 
   it('is identified among clones of the template by the VMID in its log', async () => {
-    tasksAre(
+    setTasks(
       [theirs, 'create full clone of drive scsi0: vm-150-disk-0', true],
       [ours, 'Logical volume "vm-140-disk-0" created.', false],
     );
@@ -99,7 +99,7 @@ describe('a creation whose response is lost', () => {
   });
 
   it("is never confused with another user's concurrent clone", async () => {
-    tasksAre([theirs, 'create full clone of drive scsi0: vm-150-disk-0', false]);
+    setTasks([theirs, 'create full clone of drive scsi0: vm-150-disk-0', false]);
     const item = await apply(clone);
     assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
     assert.match(
@@ -118,17 +118,17 @@ describe('a creation whose response is lost', () => {
 
   for (const log of ['vm-1400-disk-0 created', 'vm-2140-disk-0', 'with ID 1401', 'with PID 140', 'to 1400'])
     it(`is not identified by the log line "${log}"`, async () => {
-      tasksAre([theirs, log, false]);
+      setTasks([theirs, log, false]);
       const item = await apply(clone);
       assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
     });
 
   it('adopts the only running clone when its VMID is being created and the log names no volume', async () => {
-    tasksAre([ours, 'transferred 1 GiB of 8 GiB (12.5%)', true]);
+    setTasks([ours, 'transferred 1 GiB of 8 GiB (12.5%)', true]);
     cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
     const item = await apply(clone, 3_000);
     assert.deepEqual([item.status, item.upid], ['running', ours]);
-    tasksAre([ours, 'TASK OK', false]);
+    setTasks([ours, 'TASK OK', false]);
     cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4' });
     await clock.advance(5_000);
     assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'succeeded');
@@ -136,21 +136,21 @@ describe('a creation whose response is lost', () => {
   });
 
   it('adopts neither of two running clones when no log names a volume', async () => {
-    tasksAre([theirs, 'transferred', true], [ours, 'transferred', true]);
+    setTasks([theirs, 'transferred', true], [ours, 'transferred', true]);
     cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
     assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
   });
 
-  for (const [what, config] of [
+  for (const [label, config] of [
     ['has another name', { name: 'payroll' }],
     ['is still locked', { name: 'web-4', lock: 'clone' }],
     ['has no name', {}],
   ] as const)
-    it(`neither claims nor modifies a guest that ${what}`, async () => {
-      tasksAre([ours, 'transferred', true]);
+    it(`neither claims nor modifies a guest that ${label}`, async () => {
+      setTasks([ours, 'transferred', true]);
       cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
       await apply(clone, 3_000);
-      tasksAre([ours, 'TASK OK', false]);
+      setTasks([ours, 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, config);
       await clock.advance(5_000);
       const item = (await store.runs.find('run-1'))?.items[0];
@@ -159,22 +159,22 @@ describe('a creation whose response is lost', () => {
     });
 
   it('does not claim a guest that cannot be read', async () => {
-    tasksAre([ours, 'vm-140-disk-0', false]);
-    cluster.set('/nodes/pve1/qemu/140/config', lost());
+    setTasks([ours, 'vm-140-disk-0', false]);
+    cluster.set('/nodes/pve1/qemu/140/config', lostResponse());
     assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
   });
 
   describe('of a new guest', () => {
-    const made = taskOf('0003', 'qmcreate', 140);
+    const created = taskOf('0003', 'qmcreate', 140);
 
     it('claims the guest with its VMID and name', async () => {
-      tasksAre([made, 'TASK OK', false]);
+      setTasks([created, 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'succeeded');
     });
 
     it('does not claim a guest that another user just created with the VMID', async () => {
-      tasksAre([made, 'TASK OK', false]);
+      setTasks([created, 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'payroll', cores: 2 });
       const item = await apply(create);
       assert.equal(item.status, 'outcome_unknown');
@@ -185,13 +185,13 @@ describe('a creation whose response is lost', () => {
     });
 
     it('adopts neither of two tasks for its VMID', async () => {
-      tasksAre([made, 'TASK OK', false], [taskOf('0004', 'qmcreate', 140), 'TASK OK', false]);
+      setTasks([created, 'TASK OK', false], [taskOf('0004', 'qmcreate', 140), 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'outcome_unknown');
     });
 
     it('does not adopt a clone task whose template has its VMID', async () => {
-      tasksAre([taskOf('0005', 'qmclone', 140), 'TASK OK', false]);
+      setTasks([taskOf('0005', 'qmclone', 140), 'TASK OK', false]);
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
       assert.equal((await apply(create)).status, 'outcome_unknown');
     });

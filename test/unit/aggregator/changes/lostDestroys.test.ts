@@ -4,7 +4,7 @@ import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/tas
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, destroyUpid, target, tom } from './deletionHarness.ts';
-import { lost } from './fakeCluster.ts';
+import { lostResponse } from './fakeCluster.ts';
 
 describe('a destroy whose response is lost', () => {
   let harness: DeletionHarness;
@@ -12,7 +12,7 @@ describe('a destroy whose response is lost', () => {
   beforeEach(async () => {
     harness = new DeletionHarness();
     await harness.approved();
-    harness.cluster.onDestroy = () => Promise.reject(lost());
+    harness.cluster.onDestroy = () => Promise.reject(lostResponse());
     harness.cluster.tasksStartWithNextCall = true;
   });
 
@@ -71,8 +71,8 @@ describe('a destroy whose response is lost', () => {
   it('is found even when Proxmox starts it minutes later', async () => {
     await execute();
     await harness.clock.advance(8 * 60_000);
-    harness.tasksAre([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
-    harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
+    harness.setTasks([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
+    harness.setTaskStatus({ status: 'stopped', exitstatus: 'OK' });
     await harness.clock.advance(2_000);
     assert.deepEqual(
       [(await harness.record()).state, (await harness.record()).upid],
@@ -106,7 +106,7 @@ describe('a destroy whose response is lost', () => {
 
     it('is followed through its running task', async () => {
       harness.cluster.setNodeClock('pve1', harness.clock, -60);
-      harness.tasksAre([began()]);
+      harness.setTasks([began()]);
       await execute();
       await harness.clock.advance(120_000);
       const record = await harness.record();
@@ -115,16 +115,16 @@ describe('a destroy whose response is lost', () => {
 
     it('is resolved by its finished task', async () => {
       harness.cluster.setNodeClock('pve1', harness.clock, -60);
-      harness.tasksAre([], [{ ...began(), endtime: began().starttime + 1 }]);
-      harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
+      harness.setTasks([], [{ ...began(), endtime: began().starttime + 1 }]);
+      harness.setTaskStatus({ status: 'stopped', exitstatus: 'OK' });
       await execute();
       await harness.clock.advance(2_000);
       assert.equal((await harness.record()).state, 'succeeded');
     });
 
     it('is followed even when the node reports no time', async () => {
-      harness.cluster.answers.delete('/nodes/pve1/time');
-      harness.tasksAre([began()]);
+      harness.cluster.responses.delete('/nodes/pve1/time');
+      harness.setTasks([began()]);
       await execute();
       await harness.clock.advance(2_000);
       assert.equal((await harness.record()).upid, destroyUpid);
@@ -134,7 +134,7 @@ describe('a destroy whose response is lost', () => {
   it('is not confused with the destroy of an earlier guest with the same VMID', async () => {
     harness.cluster.tasksStartWithNextCall = false;
     const before = Math.floor(harness.clock.now() / 1000) - 3600;
-    harness.tasksAre([], [{ upid: destroyUpid, type: 'qmdestroy', starttime: before, endtime: before + 1 }]);
+    harness.setTasks([], [{ upid: destroyUpid, type: 'qmdestroy', starttime: before, endtime: before + 1 }]);
     await execute();
     await wait();
     const record = await harness.record();
@@ -146,7 +146,7 @@ describe('a destroy whose response is lost', () => {
   });
 
   it('is unknown rather than not done when there is no task and the clocks cannot be compared', async () => {
-    harness.cluster.answers.delete('/nodes/pve1/time');
+    harness.cluster.responses.delete('/nodes/pve1/time');
     await execute();
     await wait();
     const record = await harness.record();

@@ -120,8 +120,8 @@ describe('a plan', () => {
       ],
       ['a firewall change', { op: 'create', kind: 'firewall', payload: {} }, 'firewall_not_offered'],
     ];
-    for (const [what, diff, code] of rejections)
-      it(`is blocked by ${what}`, async () => {
+    for (const [label, diff, code] of rejections)
+      it(`is blocked by ${label}`, async () => {
         const verdict = await verdictOf(diff);
         assert.equal(verdict.verdict, 'blocked');
         assert.equal(verdict.reason, code);
@@ -305,8 +305,8 @@ describe('a plan', () => {
         'disk_cannot_shrink',
       ],
     ];
-    for (const [what, diff, code] of rejections)
-      it(`is blocked by ${what}`, async () => {
+    for (const [label, diff, code] of rejections)
+      it(`is blocked by ${label}`, async () => {
         const verdict = await verdictOf(diff);
         assert.equal(verdict.verdict, 'blocked');
         assert.equal(verdict.reason, code);
@@ -454,9 +454,9 @@ describe('a plan', () => {
     await plan(
       Array.from({ length: 20 }, (_, index) => create({ vmid: 200 + index + 10, template_vmid: 9000 })),
     );
-    assert.equal(new Set(cluster.gets).size, cluster.gets.length);
-    const numbers = cluster.gets.filter((path) => path.startsWith('/cluster/nextid'));
-    assert.deepEqual([numbers.length, cluster.gets.length - numbers.length], [20, 8]);
+    assert.equal(new Set(cluster.readPaths).size, cluster.readPaths.length);
+    const numbers = cluster.readPaths.filter((path) => path.startsWith('/cluster/nextid'));
+    assert.deepEqual([numbers.length, cluster.readPaths.length - numbers.length], [20, 8]);
   });
 
   it('changes its hash exactly when something it depends on changes', async () => {

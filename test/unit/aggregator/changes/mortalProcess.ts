@@ -12,38 +12,38 @@ import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
  * Simulates a process that is killed before or right after its nth I/O call. From then on, nothing that it awaits
  * ever resolves.
  */
-export class Mortal {
-  #left: number;
-  readonly #diesAfter: boolean;
+export class KillSwitch {
+  #remaining: number;
+  readonly #isKilledAfter: boolean;
   isDead = false;
 
-  constructor(contacts: number, diesAfter: boolean) {
-    this.#left = contacts;
-    this.#diesAfter = diesAfter;
+  constructor(ioCalls: number, isKilledAfter: boolean) {
+    this.#remaining = ioCalls;
+    this.#isKilledAfter = isKilledAfter;
   }
 
-  readonly touch = async <T>(contact: () => Promise<T>): Promise<T> => {
-    if (this.isDead) return forever();
-    this.#left -= 1;
-    if (this.#left >= 0) return contact();
+  readonly intercept = async <T>(ioCall: () => Promise<T>): Promise<T> => {
+    if (this.isDead) return neverResolves();
+    this.#remaining -= 1;
+    if (this.#remaining >= 0) return ioCall();
     this.isDead = true;
-    if (this.#diesAfter) await contact().catch(() => undefined);
-    return forever();
+    if (this.#isKilledAfter) await ioCall().catch(() => undefined);
+    return neverResolves();
   };
 
-  /** Returns a proxy that routes every method call through {@link touch}. */
+  /** Returns a proxy that routes every method call through {@link intercept}. */
   wrap<T extends object>(inner: T): T {
     return new Proxy(inner, {
       get: (from, name) => {
         const value: unknown = Reflect.get(from, name);
         if (typeof value !== 'function') return value;
-        return (...args: unknown[]) => this.touch(() => Promise.resolve(Reflect.apply(value, from, args)));
+        return (...args: unknown[]) => this.intercept(() => Promise.resolve(Reflect.apply(value, from, args)));
       },
     });
   }
 }
 
-function forever<T>(): Promise<T> {
+function neverResolves<T>(): Promise<T> {
   return new Promise<T>(() => undefined);
 }
 
@@ -55,14 +55,14 @@ export interface World {
   readonly clock: FakeClock;
 }
 
-/** Starts a process on the shared state. With a {@link Mortal}, it can be killed. */
+/** Starts a process on the shared state. With a {@link KillSwitch}, it can be killed. */
 export function startProcess(
   owner: string,
   world: World,
-  mortal: Mortal | null = null,
+  killSwitch: KillSwitch | null = null,
   taskPauseMs = 1_000,
 ): IntentService {
-  const wrap = <T extends object>(inner: T): T => (mortal === null ? inner : mortal.wrap(inner));
+  const wrap = <T extends object>(inner: T): T => (killSwitch === null ? inner : killSwitch.wrap(inner));
   const store: IntentStore = {
     plans: wrap(world.store.plans),
     runs: wrap<RunStore>(world.store.runs),
@@ -70,8 +70,8 @@ export function startProcess(
   };
   const journal = wrap<AuditJournal>(world.journal);
   return new IntentService({
-    mayAct: () => Promise.resolve(true),
-    actorOfKey: (_keyId, name) => Promise.resolve(actorNamed(name)),
+    hasAnyPermission: () => Promise.resolve(true),
+    findActorByKey: (_keyId, name) => Promise.resolve(actorNamed(name)),
     clusters: [
       {
         key: world.cluster.key,
@@ -86,14 +86,14 @@ export function startProcess(
     settings: () => Promise.resolve(settingsWith()),
     clock: world.clock,
     logger: nullLogger,
-    taskPauseMs,
+    taskPollMs: taskPauseMs,
     owner,
   });
 }
 
 interface KilledOptions {
-  readonly contacts: number;
-  readonly diesAfter: boolean;
+  readonly ioCalls: number;
+  readonly isKilledAfter: boolean;
   /** Number of cleanup rounds that the second process runs, 15s apart. */
   readonly rounds: number;
   readonly taskPauseMs?: number;
@@ -102,22 +102,22 @@ interface KilledOptions {
 /** Starts work in a process that dies after a number of I/O calls, then lets another take over. */
 export async function runKilledScenario(
   world: World,
-  { contacts, diesAfter, rounds, taskPauseMs }: KilledOptions,
+  { ioCalls, isKilledAfter, rounds, taskPauseMs }: KilledOptions,
   begin: (service: IntentService) => Promise<unknown>,
 ): Promise<{ readonly died: boolean; readonly world: World; readonly run: RunWithItems | null }> {
   const { clock, store } = world;
-  const mortal = new Mortal(contacts, diesAfter);
-  void begin(startProcess('first', world, mortal, taskPauseMs)).catch(() => undefined);
+  const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
+  void begin(startProcess('first', world, killSwitch, taskPauseMs)).catch(() => undefined);
   await settle();
   await clock.advance(30_000);
   const second = startProcess('second', world, null, taskPauseMs);
   for (let round = 0; round < rounds; round += 1) {
     await clock.advance(15_000);
-    void second.cleanup.round();
+    void second.cleanup.runOnce();
   }
   // Audit log entries that were never completed count as orphaned after this time.
   await clock.advance(10 * 60_000);
-  void second.cleanup.round();
+  void second.cleanup.runOnce();
   await clock.advance(10_000);
-  return { died: mortal.isDead, world, run: await store.runs.find('run-1') };
+  return { died: killSwitch.isDead, world, run: await store.runs.find('run-1') };
 }

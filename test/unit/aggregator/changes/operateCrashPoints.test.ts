@@ -7,7 +7,7 @@ import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
-import { runKilledScenario, Mortal, startProcess, type World } from './mortalProcess.ts';
+import { runKilledScenario, KillSwitch, startProcess, type World } from './mortalProcess.ts';
 
 const steps = [
   { operation: 'start', vmid: 105 },
@@ -16,7 +16,7 @@ const steps = [
 const desired = { 105: 'running', 106: 'stopped' } as const;
 
 /** Returns a fake cluster that starts and shuts down guests in listed tasks of five seconds. */
-function worldOf(clock: FakeClock): World {
+function createWorld(clock: FakeClock): World {
   const cluster = new FakeCluster();
   cluster.setNodeClock('pve1', clock);
   const tasks: Record<string, unknown>[] = [];
@@ -48,46 +48,46 @@ function worldOf(clock: FakeClock): World {
 describe('a process that is killed during guest operations', () => {
   const mira = actorNamed('mira');
 
-  const command = { runUuid: 'run-1', steps, atOnce: 1 };
-  const scenario = (contacts: number, diesAfter: boolean) =>
-    runKilledScenario(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4 }, (service) =>
+  const command = { runUuid: 'run-1', steps, concurrency: 1 };
+  const scenario = (ioCalls: number, isKilledAfter: boolean) =>
+    runKilledScenario(createWorld(new FakeClock()), { ioCalls, isKilledAfter, rounds: 4 }, (service) =>
       service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
-  for (const diesAfter of [false, true]) {
-    it(`repeats nothing and reports each guest correctly, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
-      const ends = new Set<string>();
-      let contacts = 0;
-      for (; ; contacts += 1) {
-        const { died, world, run } = await scenario(contacts, diesAfter);
+  for (const isKilledAfter of [false, true]) {
+    it(`repeats nothing and reports each guest correctly, when killed ${isKilledAfter ? 'right after' : 'before'} any I/O call`, async () => {
+      const results = new Set<string>();
+      let ioCalls = 0;
+      for (; ; ioCalls += 1) {
+        const { died, world, run } = await scenario(ioCalls, isKilledAfter);
         if (!died) break;
-        const where = `killed at I/O call ${contacts}`;
+        const where = `killed at I/O call ${ioCalls}`;
         const { cluster, journal } = world;
         assert.deepEqual(
           journal.entries.filter(({ result }) => result === null),
           [],
           `${where}: an audit log entry is still open`,
         );
-        const rows = cluster.answers.get('/cluster/resources') as { vmid?: number; status?: string }[];
+        const rows = cluster.responses.get('/cluster/resources') as { vmid?: number; status?: string }[];
         for (const { vmid, operation } of steps) {
           const sent = cluster.writes.filter(({ path }) => path.includes(`/qemu/${vmid}/`)).length;
           assert.ok(sent <= 1, `${where}: ${operation} was sent ${sent} times`);
-          const item = run?.items.find((one) => one.vmid === vmid);
+          const item = run?.items.find((item) => item.vmid === vmid);
           if (item === undefined) {
             assert.equal(sent, 0, `${where}: there is no run, and ${operation} was sent`);
             continue;
           }
-          const end = `${where}: ${operation} ended ${item.status}, ${item.message}`;
-          ends.add(`${operation} ${item.status}`);
-          assert.notEqual(item.ended_at_ms, null, end);
-          const isSo = rows.find((row) => row.vmid === vmid)?.status === desired[vmid];
-          assert.equal(isSo, sent === 1, end);
-          assert.equal(item.status, isSo ? 'succeeded' : item.status, end);
-          if (!isSo) assert.ok(['cancelled', 'failed'].includes(item.status), end);
+          const result = `${where}: ${operation} ended ${item.status}, ${item.message}`;
+          results.add(`${operation} ${item.status}`);
+          assert.notEqual(item.ended_at_ms, null, result);
+          const matches = rows.find((row) => row.vmid === vmid)?.status === desired[vmid];
+          assert.equal(matches, sent === 1, result);
+          assert.equal(item.status, matches ? 'succeeded' : item.status, result);
+          if (!matches) assert.ok(['cancelled', 'failed'].includes(item.status), result);
         }
       }
-      assert.ok(contacts > 30, `only ${contacts} crash points were tested`);
-      assert.ok(ends.has('start succeeded') && !ends.has('shutdown cancelled'), [...ends].join(', '));
+      assert.ok(ioCalls > 30, `only ${ioCalls} crash points were tested`);
+      assert.ok(results.has('start succeeded') && !results.has('shutdown cancelled'), [...results].join(', '));
     });
   }
 });
@@ -105,21 +105,21 @@ describe('an operation in progress when the aggregator is killed', () => {
     thenMs: number,
   ) => {
     const { clock, cluster, store } = world;
-    const mortal = new Mortal(10_000, false);
-    const first = startProcess('first', world, mortal);
-    const take = cluster.onWrite;
+    const killSwitch = new KillSwitch(10_000, false);
+    const first = startProcess('first', world, killSwitch);
+    const applyWrite = cluster.onWrite;
     cluster.onWrite = (write) => {
-      mortal.isDead = true;
-      clock.setTimeout(() => void take(write), thenMs);
+      killSwitch.isDead = true;
+      clock.setTimeout(() => void applyWrite(write), thenMs);
       return new Promise(() => undefined);
     };
     void first.operate.start(first.chooseCluster({ cluster: 'lab' }), mira, {
-      ...{ runUuid: 'run-1', steps: [step], atOnce: 1 },
+      ...{ runUuid: 'run-1', steps: [step], concurrency: 1 },
     });
     await settle();
     await clock.advance(45_000);
     const second = startProcess('second', world);
-    void second.cleanup.round();
+    void second.cleanup.runOnce();
     return {
       async after(ms: number) {
         await clock.advance(ms);
@@ -130,7 +130,7 @@ describe('an operation in progress when the aggregator is killed', () => {
   };
 
   it('is not reported as unsent while Proxmox may still start it', async () => {
-    const run = await killed(worldOf(new FakeClock()), reset, 6 * 60_000);
+    const run = await killed(createWorld(new FakeClock()), reset, 6 * 60_000);
     const [status, message] = await run.after(60_000);
     assert.equal(status, 'running');
     assert.match(message ?? '', messagePattern(applyResultMessages.recovering));
@@ -138,13 +138,13 @@ describe('an operation in progress when the aggregator is killed', () => {
   });
 
   it('is reported as unsent once it can no longer start', async () => {
-    const run = await killed(worldOf(new FakeClock()), reset, 24 * 3600_000);
+    const run = await killed(createWorld(new FakeClock()), reset, 24 * 3600_000);
     const [status, , reason] = await run.after(12 * 60_000);
     assert.deepEqual([status, reason], ['failed', 'not_sent']);
   });
 
   it('is reported as unknown after the same time when the clock was set back by a day', async () => {
-    const world = worldOf(new FakeClock());
+    const world = createWorld(new FakeClock());
     const run = await killed(world, steps[0], 24 * 3600_000);
     world.clock.set(-24 * 3600_000);
     world.cluster.setNodeClock('pve1', world.clock, 24 * 3600);
@@ -155,7 +155,7 @@ describe('an operation in progress when the aggregator is killed', () => {
 
   it('verifies a revert by the pending changes, unless the guest has since started', async () => {
     const runScenario = async (uptimeS: number | null) => {
-      const world = worldOf(new FakeClock());
+      const world = createWorld(new FakeClock());
       const { cluster, clock } = world;
       const waits = [{ key: 'cores', value: 2, pending: 4 }];
       cluster.set('/nodes/pve1/qemu/106/pending', waits);
@@ -178,12 +178,12 @@ describe('an operation in progress when the aggregator is killed', () => {
 describe('a paused run', () => {
   it('finishes its current step and starts no other until it is resumed', async () => {
     const clock = new FakeClock();
-    const world = worldOf(clock);
+    const world = createWorld(clock);
     const service = startProcess('one', world);
     const [mira, run] = [actorNamed('mira'), 'run-1'];
     const statuses = async () => (await world.store.runs.find(run))?.items.map(({ status }) => status);
     await service.operate.start(service.chooseCluster({ cluster: 'lab' }), mira, {
-      ...{ runUuid: run, steps, atOnce: 1 },
+      ...{ runUuid: run, steps, concurrency: 1 },
     });
     await settle();
     await service.runs.pause(run, mira);

@@ -15,7 +15,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
 import { DeletionHarness, destroyUpid, mira, target, tom, request } from './deletionHarness.ts';
-import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
+import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const error = (message: string, httpStatus = 500) =>
@@ -49,7 +49,7 @@ describe('the outcome of a change', () => {
     const store = new MemoryStore();
     const clock = new FakeClock();
     const service = new IntentService({
-      mayAct: () => Promise.resolve(true),
+      hasAnyPermission: () => Promise.resolve(true),
       clusters: [cluster],
       store,
       journal: new MemoryJournal(),
@@ -65,8 +65,8 @@ describe('the outcome of a change', () => {
     return item;
   };
   const pending = (rows: readonly object[]) => cluster.set('/nodes/pve1/qemu/106/pending', rows);
-  const taskEnds = (exitstatus: string): void => {
-    cluster.onWrite = async (write) => (write.method === 'POST' ? upid : cluster.take(write));
+  const finishTask = (exitstatus: string): void => {
+    cluster.onWrite = async (write) => (write.method === 'POST' ? upid : cluster.applyWrite(write));
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'stopped', exitstatus });
   };
 
@@ -153,11 +153,11 @@ describe('the outcome of a change', () => {
   });
 
   it('distinguishes warnings, a clean failure and leftovers of a creation', async () => {
-    taskEnds('WARNINGS: 2');
+    finishTask('WARNINGS: 2');
     const warned = await apply(create);
     assert.deepEqual([warned.outcome, warned.status], ['done_with_warnings', 'succeeded']);
     assert.match(warned.message ?? '', /2 warnings/);
-    taskEnds('no space left');
+    finishTask('no space left');
     assert.deepEqual((await apply(create)).outcome, 'refused');
     cluster.onWrite = async () => {
       cluster.hidden.add(140);
@@ -173,14 +173,14 @@ describe('the outcome of a change', () => {
   });
 
   it('never reports that no guest was created when one exists', async () => {
-    const happens = (config: object) => {
+    const effect = (config: object) => {
       cluster.onWrite = async () => {
         cluster.hidden.add(140);
         cluster.setConfig('pve1', 'qemu', 140, config);
         throw error('got timeout');
       };
     };
-    happens({ lock: 'create' });
+    effect({ lock: 'create' });
     const begun = await apply(create);
     assert.equal(begun.outcome, 'partly_done');
     assert.match(
@@ -188,14 +188,14 @@ describe('the outcome of a change', () => {
       messagePattern(applyResultMessages.leftoverLockedGuest, { lock: 'create' }),
     );
     cluster.hidden.clear();
-    happens({ name: 'web-4' });
+    effect({ name: 'web-4' });
     const same = await apply(create);
     assert.match(same.message ?? '', messagePattern(applyResultMessages.leftoverGuest));
     assert.doesNotMatch(same.message ?? '', messagePattern(applyResultMessages.leftoverLockedGuest));
   });
 
   it('lists the settings that a new guest did not get', async () => {
-    taskEnds('OK');
+    finishTask('OK');
     cluster.onWrite = async ({ method }) => {
       if (method === 'POST') return upid;
       cluster.set('/nodes/pve1/qemu/140/pending', [{ key: 'cores', value: 4 }]);
@@ -232,7 +232,7 @@ describe('the outcome of a change', () => {
     });
 
     it('is unknown when the worker died', async () => {
-      taskEnds('unexpected status');
+      finishTask('unexpected status');
       cluster.onWrite = async () => upid;
       const item = await apply(grow);
       assert.equal(item.outcome, 'unknown');
@@ -248,7 +248,7 @@ describe('the outcome of a change', () => {
 
   it('follows a creation task that Proxmox started before it returned an error', async () => {
     cluster.tasksStartWithNextCall = true;
-    taskEnds('OK');
+    finishTask('OK');
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmcreate' }]);
     cluster.onWrite = async () => {
       cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4' });
@@ -262,9 +262,9 @@ describe('the outcome of a change', () => {
 describe('the outcome of an operation without a response', () => {
   const interruptExecution = async (waitMs: number, then: (cluster: FakeCluster) => void = () => undefined) => {
     const { cluster, clock, service, store } = new DeletionHarness();
-    cluster.onWrite = () => Promise.reject(lost());
+    cluster.onWrite = () => Promise.reject(lostResponse());
     const steps = [{ verb: 'start', vmid: 105 }] as const;
-    await service.operate.start(cluster, actorNamed('mira'), { runUuid: 'r', steps, atOnce: 1 });
+    await service.operate.start(cluster, actorNamed('mira'), { runUuid: 'r', steps, concurrency: 1 });
     await clock.advance(waitMs);
     then(cluster);
     await clock.advance(2_000);
@@ -299,20 +299,20 @@ describe('the outcome of a destroy', () => {
   });
 
   const deleted = (): void => harness.cluster.change(105, null);
-  const ended = async (exitstatus: string | undefined, then: () => void = () => undefined) => {
+  const finished = async (exitstatus: string | undefined, then: () => void = () => undefined) => {
     await harness.service.executor.execute(1, tom, target);
     then();
-    harness.taskIs({ status: 'stopped', exitstatus });
+    harness.setTaskStatus({ status: 'stopped', exitstatus });
     await harness.clock.advance(5_000);
-    const { state, outcome, error: why, warning } = await harness.record();
-    return { state, outcome, text: why ?? warning ?? '' };
+    const { state, outcome, error: reason, warning } = await harness.record();
+    return { state, outcome, text: reason ?? warning ?? '' };
   };
 
   it('is done with warnings when disks may remain', async () => {
-    const end = await ended('WARNINGS: 1', deleted);
-    assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
+    const result = await finished('WARNINGS: 1', deleted);
+    assert.deepEqual([result.state, result.outcome], ['succeeded', 'done_with_warnings']);
     assert.match(
-      end.text,
+      result.text,
       patternSequence(
         messagePattern(approvedActionMessages.deletedWithWarnings, { count: 1 }),
         messagePattern(approvedActionMessages.disksMayRemain),
@@ -323,39 +323,39 @@ describe('the outcome of a destroy', () => {
   it('lists the disks that Proxmox could not remove, even when the task ends with OK', async () => {
     const line = "Could not remove disk 'local-lvm:vm-105-disk-0', check manually: lvremove error";
     harness.cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, [{ n: 1, t: line }]);
-    const end = await ended('OK', deleted);
-    assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
+    const result = await finished('OK', deleted);
+    assert.deepEqual([result.state, result.outcome], ['succeeded', 'done_with_warnings']);
     assert.match(
-      end.text,
+      result.text,
       messagePattern(approvedActionMessages.disksRemain, { disks: 'local-lvm:vm-105-disk-0' }),
     );
   });
 
   it('is a success when the guest is gone, whatever the task status', async () => {
     for (const status of ['cleanup of replication failed', undefined]) {
-      const end = await ended(status, deleted);
-      assert.deepEqual([end.state, end.outcome], ['succeeded', 'done_with_warnings']);
+      const result = await finished(status, deleted);
+      assert.deepEqual([result.state, result.outcome], ['succeeded', 'done_with_warnings']);
       harness = new DeletionHarness();
       await harness.approved();
     }
   });
 
   it('reports the remaining configuration when the disks are gone', async () => {
-    const end = await ended('got timeout', () =>
+    const result = await finished('got timeout', () =>
       harness.cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', vmgenid: 'a-105', lock: 'destroyed' }),
     );
-    assert.deepEqual([end.state, end.outcome], ['failed', 'partly_done']);
-    assert.match(end.text, messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }));
+    assert.deepEqual([result.state, result.outcome], ['failed', 'partly_done']);
+    assert.match(result.text, messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }));
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
     assert.ok(entry);
     assert.deepEqual(
       [entry.message, journalState(entry).code],
-      [end.text, runStateMessages.partiallyCompleted.code],
+      [result.text, runStateMessages.partiallyCompleted.code],
     );
   });
 
   it('is empty when the guest still exists, and unknown when the worker died', async () => {
-    const rejected = await ended('VM is locked (backup)');
+    const rejected = await finished('VM is locked (backup)');
     assert.deepEqual([rejected.state, rejected.outcome], ['approved', null]);
     assert.match(
       rejected.text,
@@ -363,7 +363,7 @@ describe('the outcome of a destroy', () => {
     );
     harness = new DeletionHarness();
     await harness.approved();
-    const died = await ended('unexpected status');
+    const died = await finished('unexpected status');
     assert.deepEqual([died.state, died.outcome], ['failed', 'unknown']);
     assert.match(died.text, messagePattern(approvedActionMessages.resultUnknown));
   });
@@ -372,7 +372,7 @@ describe('the outcome of a destroy', () => {
     const disks = ['local-lvm:vm-105-disk-0', 'ceph:vm-105-disk-1'];
     beforeEach(async () => {
       harness = new DeletionHarness();
-      const config = harness.cluster.answers.get('/nodes/pve1/qemu/105/config') as object;
+      const config = harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as object;
       harness.cluster.setConfig('pve1', 'qemu', 105, {
         ...config,
         scsi1: 'ceph:vm-105-disk-1,size=8G',
@@ -381,8 +381,8 @@ describe('the outcome of a destroy', () => {
       await harness.approved();
     });
     /** Fails the destroy with these volumes remaining; `null` if the token cannot see disks. */
-    const endedWith = (listed: readonly string[] | null) =>
-      ended("unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied", () => {
+    const failWithVolumes = (listed: readonly string[] | null) =>
+      finished("unable to open file '/etc/pve/nodes/pve1/qemu-server/105.conf.tmp' - Permission denied", () => {
         for (const storage of ['local-lvm', 'ceph']) {
           const path = `/storage/${storage}`;
           const privileges = { [listed === null ? 'Datastore.Audit' : 'Datastore.Allocate']: 1 };
@@ -395,7 +395,7 @@ describe('the outcome of a destroy', () => {
       });
 
     it('lists the deleted and the remaining disks', async () => {
-      const part = await endedWith(disks.slice(1));
+      const part = await failWithVolumes(disks.slice(1));
       assert.deepEqual([part.state, part.outcome], ['failed', 'partly_done']);
       assert.match(
         part.text,
@@ -404,7 +404,7 @@ describe('the outcome of a destroy', () => {
     });
 
     it('reports when all disks were deleted', async () => {
-      const all = await endedWith([]);
+      const all = await failWithVolumes([]);
       assert.deepEqual([all.state, all.outcome], ['failed', 'partly_done']);
       assert.match(
         all.text,
@@ -413,24 +413,24 @@ describe('the outcome of a destroy', () => {
     });
 
     it('keeps the approval when all disks remain', async () => {
-      assert.equal((await endedWith(disks)).state, 'approved');
+      assert.equal((await failWithVolumes(disks)).state, 'approved');
     });
 
     it('is unknown when the token cannot see disks', async () => {
-      const unreported = await endedWith(null);
+      const unreported = await failWithVolumes(null);
       assert.deepEqual([unreported.state, unreported.outcome], ['failed', 'unknown']);
       assert.match(unreported.text, messagePattern(approvedActionMessages.disksUnknown));
     });
   });
 
   it('waits for an unreadable guest after its task failed', async () => {
-    const status = harness.cluster.answers.get('/cluster/status');
-    const end = await ended('got timeout', () => {
+    const status = harness.cluster.responses.get('/cluster/status');
+    const result = await finished('got timeout', () => {
       deleted();
       harness.cluster.hidden.add(105);
       harness.cluster.set('/cluster/status', error('no answer in time'));
     });
-    assert.equal(end.state, 'executing');
+    assert.equal(result.state, 'executing');
     harness.cluster.set('/cluster/status', status);
     harness.cluster.hidden.clear();
     await harness.clock.advance(5_000);
@@ -438,10 +438,10 @@ describe('the outcome of a destroy', () => {
   });
 
   it('is unknown when the guest of a failed task stays unreadable', async () => {
-    const end = await ended('got timeout', () =>
+    const result = await finished('got timeout', () =>
       harness.cluster.set('/cluster/status', error('no answer in time')),
     );
-    assert.equal(end.state, 'executing');
+    assert.equal(result.state, 'executing');
     await harness.clock.advance(15 * 60_000);
     const record = await harness.record();
     assert.deepEqual([record.state, record.outcome], ['failed', 'unknown']);
@@ -451,12 +451,12 @@ describe('the outcome of a destroy', () => {
   it('follows a task that runs although Proxmox returned an error', async () => {
     harness.cluster.tasksStartWithNextCall = true;
     harness.cluster.onDestroy = () => Promise.reject(error('got lock timeout'));
-    harness.tasksAre([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
+    harness.setTasks([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
     const execution = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(3_000);
     assert.equal((await execution).state, 'executing');
     deleted();
-    harness.taskIs({ status: 'stopped', exitstatus: 'OK' });
+    harness.setTaskStatus({ status: 'stopped', exitstatus: 'OK' });
     await harness.clock.advance(5_000);
     assert.deepEqual(
       [(await harness.record()).state, (await harness.record()).upid],
@@ -465,7 +465,7 @@ describe('the outcome of a destroy', () => {
   });
 
   it('is not reported as unchanged after an error when the task list is inconclusive', async () => {
-    harness.cluster.answers.delete('/nodes/pve1/time');
+    harness.cluster.responses.delete('/nodes/pve1/time');
     harness.cluster.onDestroy = () => Promise.reject(error('got lock timeout'));
     const execution = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(3_000);
@@ -490,7 +490,7 @@ describe('the outcome of a destroy', () => {
         },
         null,
       );
-      await harness.service.cleanup.round();
+      await harness.service.cleanup.runOnce();
       await harness.clock.advance(1_000);
       return harness.record();
     };
@@ -500,7 +500,7 @@ describe('the outcome of a destroy', () => {
       assert.equal(harness.cluster.destroys.length, 1);
     });
 
-    const held: readonly (readonly [string, RegExp, () => void, () => void])[] = [
+    const blocked: readonly (readonly [string, RegExp, () => void, () => void])[] = [
       [
         'its cluster is unreachable',
         messagePattern(approvalRequestMessages.guestUnreadable),
@@ -520,19 +520,19 @@ describe('the outcome of a destroy', () => {
         () => harness.cluster.change(105, { lock: undefined }),
       ],
     ];
-    const quorate = new FakeCluster().answers.get('/cluster/status');
-    for (const [what, reason, happens, passes] of held)
-      it(`stays approved with the reason while ${what}, then resumes`, async () => {
-        happens();
+    const quorate = new FakeCluster().responses.get('/cluster/status');
+    for (const [label, reason, effect, passes] of blocked)
+      it(`stays approved with the reason while ${label}, then resumes`, async () => {
+        effect();
         const record = await stoppedAt(30_000);
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', 'tom']);
         assert.match(record.error ?? '', reason);
         const steps = await harness.store.deletions.history(1);
-        await harness.service.cleanup.round();
+        await harness.service.cleanup.runOnce();
         await harness.clock.advance(1_000);
         assert.deepEqual(await harness.store.deletions.history(1), steps, 'the reason is not recorded twice');
         passes();
-        await harness.service.cleanup.round();
+        await harness.service.cleanup.runOnce();
         await harness.clock.advance(1_000);
         assert.deepEqual([(await harness.record()).state, harness.cluster.destroys.length], ['executing', 1]);
       });
@@ -548,10 +548,10 @@ describe('the outcome of a destroy', () => {
         'the key of the executing user was revoked',
         messagePattern(approvalRequestMessages.executorKeyRevoked, { actor: 'tom' }),
         () => {
-          harness.hasKeys = false;
+          harness.areKeysValid = false;
         },
         () => {
-          harness.hasKeys = true;
+          harness.areKeysValid = true;
         },
       ],
       [
@@ -561,14 +561,14 @@ describe('the outcome of a destroy', () => {
         () => (harness.settings = settingsWith()),
       ],
     ];
-    for (const [what, reason, happens, passes] of stopped)
-      it(`stays approved for a user to execute when ${what}`, async () => {
-        happens();
+    for (const [label, reason, effect, passes] of stopped)
+      it(`stays approved for a user to execute when ${label}`, async () => {
+        effect();
         const record = await stoppedAt(30_000);
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', null]);
         assert.match(record.error ?? '', reason);
         passes();
-        await harness.service.cleanup.round();
+        await harness.service.cleanup.runOnce();
         await harness.clock.advance(1_000);
         assert.equal(harness.cluster.destroys.length, 0, 'no user executed it again');
         const again = await harness.service.executor.execute(1, tom, target);
@@ -582,21 +582,21 @@ describe('the outcome of a destroy', () => {
       const both = actorNamed('mira', ['view', 'authorize_deletion_request']);
       await harness.service.deletions.approve(1, both, target);
       harness.settings = settingsWith();
-      const { state, error: why } = await stoppedAt(30_000);
+      const { state, error: reason } = await stoppedAt(30_000);
       assert.deepEqual([state, harness.cluster.destroys.length], ['approved', 0]);
-      assert.match(why ?? '', messagePattern(approvalRequestMessages.selfApprovalRevoked));
+      assert.match(reason ?? '', messagePattern(approvalRequestMessages.selfApprovalRevoked));
     });
 
     it('stays approved for a user to execute when the cluster was unreachable for too long', async () => {
       harness.cluster.set('/cluster/status', error('no route to host'));
       await stoppedAt(30_000);
       await harness.clock.advance(15 * 60_000);
-      await harness.service.cleanup.round();
+      await harness.service.cleanup.runOnce();
       await harness.clock.advance(1_000);
-      const { state, executed_by: executedBy, error: why } = await harness.record();
+      const { state, executed_by: executedBy, error: reason } = await harness.record();
       assert.deepEqual([state, executedBy], ['approved', null]);
       assert.match(
-        why ?? '',
+        reason ?? '',
         patternSequence(
           /no route to host/,
           messagePattern(approvalRequestMessages.executionExpired, { minutes: 15 }),

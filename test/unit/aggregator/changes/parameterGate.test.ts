@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedChange.ts';
-import { ForbiddenChange, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
+import { ForbiddenChangeError, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
@@ -49,7 +49,7 @@ const samples: Readonly<Record<string, unknown>> = {
 };
 
 /** Parameters that an intent must never be able to set. */
-const harmful = [
+const forbiddenParams = [
   ...['delete', 'vmid', 'newid', 'target', 'archive', 'force', 'unique', 'restore', 'args', 'hookscript'],
   ...['cipassword', 'template', 'protection', 'skiplock', 'revert', 'lock', 'unused0', 'hostpci0', 'usb0'],
   ...['serial0', 'parallel0', 'features', 'lxc.init', 'dev0', 'digest', 'scsi31', 'virtio16', 'scsi00'],
@@ -116,7 +116,7 @@ describe('the parameters that reach Proxmox', () => {
       for (const list of ['disks', 'nics'] as const)
         it(`cannot be chosen through a device key in ${list} of a ${kind} ${op}`, async () => {
           for (const field of ['slot', 'key', 'name'])
-            for (const name of harmful) {
+            for (const name of forbiddenParams) {
               const entry = { [field]: name, value: field === 'name' ? 'bridge=vmbr0' : 'scsi0' };
               const { calls, verdict } = await prepared(diffOf(op, kind, { [list]: [entry] }));
               // `name` identifies a device only when it looks like a device key. Otherwise, it is an option of a
@@ -194,8 +194,8 @@ describe('the parameters that reach Proxmox', () => {
     ],
     ['an unknown model', 'qemu', { nics: [{ value: 'fast,bridge=vmbr0' }] }, 'device_option_unknown'],
   ];
-  for (const [what, kind, payload, code] of rejections)
-    it(`are not built from ${what}`, async () => {
+  for (const [label, kind, payload, code] of rejections)
+    it(`are not built from ${label}`, async () => {
       for (const op of ['create', 'update'] as const) {
         const { calls, verdict } = await prepared(diffOf(op, kind, payload));
         assert.deepEqual([verdict.verdict, verdict.reason, calls.length], ['blocked', code, 0]);
@@ -205,7 +205,7 @@ describe('the parameters that reach Proxmox', () => {
   it('are checked against the allowlist again before they are sent', async () => {
     const config = '/nodes/pve1/qemu/105/config';
     const bad: readonly PreparedCall[] = [
-      ...harmful
+      ...forbiddenParams
         .filter((name) => name !== 'digest')
         .map((name): PreparedCall => ({ method: 'PUT', path: config, params: { [name]: '1' } })),
       { method: 'PUT', path: config, params: {}, cleared: ['scsi0'] },
@@ -226,7 +226,7 @@ describe('the parameters that reach Proxmox', () => {
       { method: 'POST', path: '/nodes/pve1/qemu/9000/clone', params: { newid: 140, scsi0: 'x' } },
     ];
     for (const call of bad)
-      await assert.rejects(sendChange(cluster.api, call), ForbiddenChange, JSON.stringify(call));
+      await assert.rejects(sendChange(cluster.api, call), ForbiddenChangeError, JSON.stringify(call));
     assert.equal(cluster.writes.length, 0);
 
     await sendChange(cluster.api, {

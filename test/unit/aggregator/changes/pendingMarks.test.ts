@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { DeletionHarness, mira, target, tom, request } from './deletionHarness.ts';
-import { actorNamed, lost, settingsWith } from './fakeCluster.ts';
+import { actorNamed, lostResponse, settingsWith } from './fakeCluster.ts';
 
 const fiveMinutes = 5 * 60_000;
 
@@ -10,9 +10,9 @@ describe('the pending-deletion tag', () => {
   let harness: DeletionHarness;
 
   const tags = (): string =>
-    (harness.cluster.answers.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags;
+    (harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags;
   const round = async (): Promise<void> => {
-    await harness.service.cleanup.round();
+    await harness.service.cleanup.runOnce();
     await harness.service.cleanup.settled();
     await settle();
   };
@@ -38,12 +38,12 @@ describe('the pending-deletion tag', () => {
   });
 
   it('is removed once the cluster is reachable, with a delay between attempts', async () => {
-    const status = harness.cluster.answers.get('/cluster/status');
-    harness.cluster.set('/cluster/status', lost());
+    const status = harness.cluster.responses.get('/cluster/status');
+    harness.cluster.set('/cluster/status', lostResponse());
     await harness.service.deletions.reject(1, tom, 'no');
-    const requested = harness.cluster.gets.length;
+    const requested = harness.cluster.readPaths.length;
     await round();
-    assert.equal(harness.cluster.gets.length, requested);
+    assert.equal(harness.cluster.readPaths.length, requested);
     harness.cluster.set('/cluster/status', status);
     // The delay uses the monotonic clock, so changing the time has no effect.
     harness.clock.set(-3_600_000);
@@ -55,7 +55,7 @@ describe('the pending-deletion tag', () => {
   it('is removed after a failed destroy', async () => {
     await harness.service.deletions.approve(1, tom, target);
     await harness.service.executor.execute(1, tom, target);
-    harness.taskIs({ status: 'stopped', exitstatus: 'unexpected status' });
+    harness.setTaskStatus({ status: 'stopped', exitstatus: 'unexpected status' });
     await harness.clock.advance(2_000);
     assert.equal((await harness.record()).state, 'failed');
     await round();
@@ -111,7 +111,7 @@ describe('the pending-deletion tag', () => {
     assert.equal(tags(), 'archive;proxbox-pending-deletion');
     await update('run-2', 106, ['web', 'proxbox-pending-deletion']);
     assert.equal(
-      (harness.cluster.answers.get('/nodes/pve1/qemu/106/config') as { tags: string }).tags,
+      (harness.cluster.responses.get('/nodes/pve1/qemu/106/config') as { tags: string }).tags,
       'web',
     );
   });
@@ -126,7 +126,7 @@ describe('the pending-deletion tag', () => {
       if (tries > 1) return write(call);
       assert.equal(call.params.digest, 'd105');
       harness.cluster.set(path, {
-        ...(harness.cluster.answers.get(path) as object),
+        ...(harness.cluster.responses.get(path) as object),
         tags: 'hot',
         digest: 'e',
       });
@@ -147,7 +147,7 @@ describe('the pending-deletion tag', () => {
 
   it('is unknown when the response to setting it was lost', async () => {
     await harness.service.deletions.reject(1, tom, 'no');
-    harness.cluster.onWrite = () => Promise.reject(lost());
+    harness.cluster.onWrite = () => Promise.reject(lostResponse());
     const again = await harness.service.deletions.request(harness.cluster, mira, request);
     assert.equal(again.tagged, null);
   });

@@ -24,16 +24,16 @@ describe('the plan check', () => {
   };
   const create = (payload: Record<string, unknown>, kind: IntentDiff['kind'] = 'qemu') =>
     evaluate('create', kind, { vmid: 140, node: 'pve1', name: 'web-4', ...payload });
-  const rows = () => cluster.answers.get('/cluster/resources') as Record<string, unknown>[];
+  const rows = () => cluster.responses.get('/cluster/resources') as Record<string, unknown>[];
   const changeRow = (id: string, fields: object): void =>
     cluster.set(
       '/cluster/resources',
       rows().map((row) => (row.id === id ? { ...row, ...fields } : row)),
     );
-  const memberIs = (name: string, fields: object): void =>
+  const setMember = (name: string, fields: object): void =>
     cluster.set(
       '/cluster/status',
-      (cluster.answers.get('/cluster/status') as Record<string, unknown>[]).map((row) =>
+      (cluster.responses.get('/cluster/status') as Record<string, unknown>[]).map((row) =>
         row.name === name && row.type === 'node' ? { type: 'node', name, ...fields } : row,
       ),
     );
@@ -54,12 +54,12 @@ describe('the plan check', () => {
       );
       assert.equal(container.reason, 'storage_unavailable');
       assert.equal((await create({ template_vmid: 9000 })).reason, 'storage_unavailable');
-      const grown = await evaluate('update', 'qemu', {
+      const resized = await evaluate('update', 'qemu', {
         vmid: 105,
         node: 'pve1',
         disks: [{ key: 'scsi1', value: 'local-lvm:8' }],
       });
-      assert.equal(grown.reason, 'storage_unavailable');
+      assert.equal(resized.reason, 'storage_unavailable');
     });
 
     it("checks the storage on the guest's node, not on another", async () => {
@@ -176,7 +176,7 @@ describe('the plan check', () => {
 
   describe('of a node whose state was not reported', () => {
     beforeEach(() => {
-      memberIs('pve1', {});
+      setMember('pve1', {});
       changeRow('node/pve1', { status: undefined });
       cluster.set(
         '/cluster/resources',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { asNetBoxMeans } from '../../../../src/aggregator/changes/netBoxWish.ts';
+import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/netBoxWish.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
@@ -49,7 +49,7 @@ describe('a plan', () => {
     );
 
   it('stays valid for a deletion when the guest list reports the name of a new guest late', async () => {
-    const seen = async () => {
+    const observed = async () => {
       const { changes } = await makePlan(
         [{ op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } }],
         {
@@ -59,14 +59,14 @@ describe('a plan', () => {
           openRequest: () => Promise.resolve(null),
         },
       );
-      return changes[0]?.prepared.seen;
+      return changes[0]?.prepared.fingerprint;
     };
     cluster.change(105, { name: undefined });
-    const early = await seen();
+    const early = await observed();
     cluster.change(105, { name: 'db-01' });
-    assert.equal(await seen(), early);
+    assert.equal(await observed(), early);
     cluster.setConfig('pve1', 'qemu', 105, { name: 'renamed' });
-    assert.match((await seen()) ?? '', /renamed/);
+    assert.match((await observed()) ?? '', /renamed/);
   });
 
   it('detects a VMID used by a guest that the token cannot see', async () => {
@@ -88,11 +88,11 @@ describe('a plan', () => {
   });
 
   describe('of a clone to another node', () => {
-    for (const [what, config] of [
+    for (const [label, config] of [
       ['a local cloud-init drive', { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' }],
       ['an image on local storage in its drive', { ide2: 'local:iso/debian-13.iso,media=cdrom,size=700M' }],
     ] as const)
-      it(`is blocked by ${what}`, async () => {
+      it(`is blocked by ${label}`, async () => {
         cluster.setConfig('pve1', 'qemu', 9000, {
           template: 1,
           memory: 2048,
@@ -171,13 +171,13 @@ describe('a plan', () => {
         digest: 'd',
         net0: 'name=eth0,bridge=vmbr1,hwaddr=BC:24:11:00:00:07,mtu=9000',
       });
-      const card = (kind: 'qemu' | 'lxc', nic: object): IntentDiff => ({
+      const nic = (kind: 'qemu' | 'lxc', nic: object): IntentDiff => ({
         op: 'update',
         kind,
         payload: { vmid: kind === 'lxc' ? 201 : 105, nics: [{ key: 'net1', ...nic }] },
       });
       for (const kind of ['lxc', 'qemu'] as const) {
-        const [change] = await plan(card(kind, { bridge: 'vmbr0', mtu: 9000 }));
+        const [change] = await plan(nic(kind, { bridge: 'vmbr0', mtu: 9000 }));
         assert.match(
           change?.message ?? '',
           messagePattern(planFindingMessages.mtuTooLarge, {
@@ -188,14 +188,14 @@ describe('a plan', () => {
             node: 'pve1',
           }),
         );
-        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr0', mtu: 1500 })), []);
-        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr1', mtu: 9000 })), []);
-        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr2', mtu: 1500 })), ['mtu_too_large']);
-        assert.deepEqual(await codesOf(card(kind, { bridge: 'vnet7', mtu: 1400 })), ['mtu_unknown']);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr0', mtu: 1500 })), []);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr1', mtu: 9000 })), []);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr2', mtu: 1500 })), ['mtu_too_large']);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vnet7', mtu: 1400 })), ['mtu_unknown']);
       }
-      assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', mtu: 1 })), []);
-      assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), []);
-      const moved = card('lxc', { key: 'net0', bridge: 'vmbr0' });
+      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', mtu: 1 })), []);
+      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), []);
+      const moved = nic('lxc', { key: 'net0', bridge: 'vmbr0' });
       assert.deepEqual(await codesOf(moved), ['mtu_too_large'], 'the interface keeps its MTU');
     });
 
@@ -220,7 +220,7 @@ describe('a plan', () => {
       payload: { vmid, node: 'pve1', name: `n${vmid}`, storage: 'local-lvm', disk_gb: size },
     });
     const storage = (fields: object): void => {
-      const rows = cluster.answers.get('/cluster/resources') as { storage?: string }[];
+      const rows = cluster.responses.get('/cluster/resources') as { storage?: string }[];
       cluster.set(
         '/cluster/resources',
         rows.map((row) => (row.storage === 'local-lvm' ? { ...row, ...fields } : row)),
@@ -241,8 +241,8 @@ describe('a plan', () => {
       assert.equal((await plan(disk(141, 900)))[0]?.reason, 'storage_full');
       const container = { vmid: 142, node: 'pve1', name: 'n142', storage: 'local-lvm', disk_gb: 900 };
       const ostemplate = 'local:vztmpl/debian.tar.zst';
-      const [made] = await plan({ op: 'create', kind: 'lxc', payload: { ...container, ostemplate } });
-      assert.equal(made?.reason, 'storage_overcommitted');
+      const [created] = await plan({ op: 'create', kind: 'lxc', payload: { ...container, ostemplate } });
+      assert.equal(created?.reason, 'storage_overcommitted');
       cluster.set('/storage', [{ storage: 'local-lvm', type: 'zfspool', sparse: 1 }]);
       assert.equal((await plan(disk(141, 900)))[0]?.reason, 'storage_overcommitted');
     });
@@ -317,7 +317,7 @@ describe('a plan', () => {
 
     describe('with a container', () => {
       beforeEach(() => {
-        const rows = cluster.answers.get('/cluster/resources') as object[];
+        const rows = cluster.responses.get('/cluster/resources') as object[];
         const row = { type: 'lxc', node: 'pve1', status: 'stopped' };
         cluster.set('/cluster/resources', [
           ...rows,
@@ -349,7 +349,7 @@ describe('a plan', () => {
       it('clones a local template to shared storage on another node', async () => {
         assert.deepEqual(await codesOf(small({ node: 'pve2' })), ['template_not_reachable']);
         assert.deepEqual(await codesOf(small({ node: 'pve2', storage: 'ceph' })), []);
-        const rows = cluster.answers.get('/cluster/resources') as { id?: string }[];
+        const rows = cluster.responses.get('/cluster/resources') as { id?: string }[];
         cluster.set(
           '/cluster/resources',
           rows.filter(({ id }) => id !== 'storage/pve1/ceph'),
@@ -396,7 +396,7 @@ describe('a plan', () => {
       const drive = [{ key: 'ide0', value: 'ceph:cloudinit' }];
       for (const diff of [clone({ cloud_init, disks: drive }), update({ cloud_init, disks: drive })])
         assert.deepEqual(await codesOf(diff), []);
-      const rows = cluster.answers.get('/cluster/resources') as { id?: string }[];
+      const rows = cluster.responses.get('/cluster/resources') as { id?: string }[];
       cluster.set(
         '/cluster/resources',
         rows.map((row) => (row.id === 'node/pve1' ? { ...row, maxcpu: 8 } : row)),
@@ -441,7 +441,7 @@ describe('a plan', () => {
     });
 
     it('blocks calls that the token lacks privileges for, including those after a clone', async () => {
-      const usual = [
+      const baseline = [
         'VM.Allocate',
         'VM.Clone',
         'VM.Config.CPU',
@@ -459,12 +459,12 @@ describe('a plan', () => {
         });
       };
       const desired = clone({ cores: 4, nics: [{ bridge: 'vmbr0', tag: 5 }] });
-      grant(usual);
+      grant(baseline);
       const [change] = await plan(desired);
       assert.equal(change?.reason, 'token_lacks_privilege');
-      const lacks = change?.findings.map(({ message }) => message).join(' ') ?? '';
+      const privilegeErrors = change?.findings.map(({ message }) => message).join(' ') ?? '';
       assert.match(
-        lacks,
+        privilegeErrors,
         messagePattern(preflightMessages.privilegeMissing, {
           privileges: 'VM.Config.Network',
           path: '/vms/140',
@@ -472,15 +472,15 @@ describe('a plan', () => {
         }),
       );
       assert.match(
-        lacks,
+        privilegeErrors,
         messagePattern(preflightMessages.privilegeMissing, {
           privileges: 'SDN.Use',
           path: '/sdn/zones/localnetwork/vmbr0',
         }),
       );
-      grant([...usual, 'VM.Config.Network'], { '/sdn/zones/localnetwork/vmbr0/5': { 'SDN.Use': 0 } });
+      grant([...baseline, 'VM.Config.Network'], { '/sdn/zones/localnetwork/vmbr0/5': { 'SDN.Use': 0 } });
       assert.deepEqual(await codesOf(desired), [], 'the VLAN alone is enough');
-      grant(usual, { '/storage/ceph': { 'Datastore.Audit': 1 } });
+      grant(baseline, { '/storage/ceph': { 'Datastore.Audit': 1 } });
       assert.deepEqual(
         await codesOf(clone({})),
         ['token_lacks_privilege'],
@@ -510,22 +510,22 @@ describe('a plan', () => {
   });
 
   describe('from the NetBox plugin', () => {
-    const meant = (op: 'create' | 'update', payload: object): IntentDiff =>
-      asNetBoxMeans({
+    const netBoxDiff = (op: 'create' | 'update', payload: object): IntentDiff =>
+      normalizeNetBoxDiff({
         op,
         kind: 'qemu',
         payload: { vmid: op === 'create' ? 140 : 105, node: 'pve1', ...payload },
       });
 
     it('reads disk sizes as MB, or as GB before NetBox 4.1', async () => {
-      const made = { name: 'web-4', storage: 'ceph', memory: null, iso: null };
+      const created = { name: 'web-4', storage: 'ceph', memory: null, iso: null };
       for (const [disk_gb, size] of [
         [32_768, 'ceph:32'],
         [32_000, 'ceph:32'],
         [10_000, 'ceph:10'],
         [32, 'ceph:32'],
       ] as const) {
-        const [change] = await plan(meant('create', { ...made, disk_gb }));
+        const [change] = await plan(netBoxDiff('create', { ...created, disk_gb }));
         assert.equal(change?.calls[0]?.params.scsi0, size);
       }
       cluster.setConfig('pve1', 'qemu', 105, {
@@ -535,8 +535,8 @@ describe('a plan', () => {
         efidisk0: 'ceph:vm-105-disk-1,size=528K',
       });
       for (const disk_gb of [32_768, 32_769, 32_000, 33_296])
-        assert.equal((await plan(meant('update', { disk_gb })))[0]?.no_change, true, String(disk_gb));
-      const [larger] = await plan(meant('update', { disk_gb: 65_537 }));
+        assert.equal((await plan(netBoxDiff('update', { disk_gb })))[0]?.no_change, true, String(disk_gb));
+      const [larger] = await plan(netBoxDiff('update', { disk_gb: 65_537 }));
       assert.deepEqual(larger?.calls[0]?.params, { disk: 'virtio0', size: '65G' });
     });
 
@@ -549,40 +549,40 @@ describe('a plan', () => {
         digest: 'd',
       });
       const repeated = { cores: 8, description: 'Orders' };
-      assert.equal((await plan(meant('update', repeated)))[0]?.no_change, true);
-      const [changed] = await plan(meant('update', { cores: 16, description: 'Invoices' }));
+      assert.equal((await plan(netBoxDiff('update', repeated)))[0]?.no_change, true);
+      const [changed] = await plan(netBoxDiff('update', { cores: 16, description: 'Invoices' }));
       assert.deepEqual(changed?.calls[0]?.params, {
         cores: 8,
         description: 'Invoices\n\nAsk Mira before a restart.',
         digest: 'd',
       });
-      assert.deepEqual(await codesOf(meant('update', { cores: 9 })), ['cores_unclear']);
+      assert.deepEqual(await codesOf(netBoxDiff('update', { cores: 9 })), ['cores_unclear']);
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd' });
-      const without = { cores: 1, description: 'Synced from Proxmox node pve2' };
-      assert.equal((await plan(meant('update', without)))[0]?.no_change, true);
+      const withoutNotes = { cores: 1, description: 'Synced from Proxmox node pve2' };
+      assert.equal((await plan(netBoxDiff('update', withoutNotes)))[0]?.no_change, true);
     });
 
     it('accepts the NetBox name, and applies other changes when that name is invalid', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db', memory: 2048, digest: 'd' });
       for (const name of ['db', 'db (2)'])
-        assert.equal((await plan(meant('update', { name, memory: 2048 })))[0]?.no_change, true, name);
-      const short = { ...meant('update', {}), name: 'db (2)' };
-      assert.equal((await plan(asNetBoxMeans(short)))[0]?.no_change, true);
+        assert.equal((await plan(netBoxDiff('update', { name, memory: 2048 })))[0]?.no_change, true, name);
+      const short = { ...netBoxDiff('update', {}), name: 'db (2)' };
+      assert.equal((await plan(normalizeNetBoxDiff(short)))[0]?.no_change, true);
       const params = { memory: 4096, digest: 'd' };
-      const [larger] = await plan(meant('update', { name: 'db (2)', memory: 4096 }));
+      const [larger] = await plan(netBoxDiff('update', { name: 'db (2)', memory: 4096 }));
       assert.deepEqual([larger?.verdict, larger?.calls[0]?.params], ['permitted', params]);
-      const [labelled] = await plan(meant('update', { name: 'Orders, old', memory: 4096 }));
-      assert.deepEqual([labelled?.reason, labelled?.calls[0]?.params], ['name_kept', params]);
-      const [renamed] = await plan(meant('update', { name: 'db-new' }));
+      const [labeled] = await plan(netBoxDiff('update', { name: 'Orders, old', memory: 4096 }));
+      assert.deepEqual([labeled?.reason, labeled?.calls[0]?.params], ['name_kept', params]);
+      const [renamed] = await plan(netBoxDiff('update', { name: 'db-new' }));
       assert.deepEqual(renamed?.calls[0]?.params, { name: 'db-new', digest: 'd' });
       cluster.setConfig('pve1', 'qemu', 105, { digest: 'd' });
-      assert.equal((await plan(meant('update', { name: 'vm-105' })))[0]?.no_change, true, 'without a name');
+      assert.equal((await plan(netBoxDiff('update', { name: 'vm-105' })))[0]?.no_change, true, 'without a name');
       const [deleted] = await plan(
-        asNetBoxMeans({ op: 'delete', kind: 'qemu', name: 'db (2)', payload: { vmid: 105, name: 'db (2)' } }),
+        normalizeNetBoxDiff({ op: 'delete', kind: 'qemu', name: 'db (2)', payload: { vmid: 105, name: 'db (2)' } }),
       );
       assert.equal(deleted?.reason, 'delete_routed_to_deletion_request');
-      const [made] = await plan(meant('create', { name: 'db (2)' }));
-      assert.match(made?.message ?? '', messagePattern(intentValidationMessages.invalidGuestName));
+      const [created] = await plan(netBoxDiff('create', { name: 'db (2)' }));
+      assert.match(created?.message ?? '', messagePattern(intentValidationMessages.invalidGuestName));
     });
 
     it('does not limit a container that can use all CPUs of its node', async () => {
@@ -590,14 +590,14 @@ describe('a plan', () => {
       cluster.setConfig('pve2', 'lxc', 201, { hostname: 'dns', digest: 'd' });
       const cores = async (desired: number) => {
         const diff: IntentDiff = { op: 'update', kind: 'lxc', payload: { vmid: 201, cores: desired } };
-        return (await plan(asNetBoxMeans(diff)))[0]?.changes.map(({ after }) => after);
+        return (await plan(normalizeNetBoxDiff(diff)))[0]?.changes.map(({ after }) => after);
       };
       assert.deepEqual([await cores(16), await cores(2)], [[], ['2']]);
     });
 
     it('ignores repeated creation fields, and normalizes tag names', async () => {
       const [change] = await plan(
-        meant('update', {
+        netBoxDiff('update', {
           iso: 'local:iso/debian-13.iso',
           storage: 'ceph',
           template_vmid: 9000,
@@ -607,10 +607,10 @@ describe('a plan', () => {
       assert.equal(change?.verdict, 'permitted', change?.message ?? '');
       assert.equal(change?.calls[0]?.params.tags, 'web-server;Buro');
       cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', tags: 'proxbox;web', digest: 'd' });
-      const [same] = await plan(meant('update', { tags: ['Proxbox', 'proxbox-discovered-qemu', 'web'] }));
+      const [same] = await plan(netBoxDiff('update', { tags: ['Proxbox', 'proxbox-discovered-qemu', 'web'] }));
       assert.equal(same?.no_change, true, 'and keeps the tag where the guest has it');
-      const [made] = await plan(meant('create', { name: 'web-4', tags: ['Proxbox', 'web'] }));
-      assert.equal(made?.calls[0]?.params.tags, 'web');
+      const [created] = await plan(netBoxDiff('create', { name: 'web-4', tags: ['Proxbox', 'web'] }));
+      assert.equal(created?.calls[0]?.params.tags, 'web');
     });
   });
 

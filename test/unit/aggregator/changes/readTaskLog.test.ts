@@ -4,7 +4,7 @@ import { ChangeRejectedError } from '../../../../src/aggregator/changes/intentRe
 import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { FakeCluster, lost } from './fakeCluster.ts';
+import { FakeCluster, lostResponse } from './fakeCluster.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
 const base = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
@@ -17,7 +17,7 @@ describe('reading the log of a task', () => {
     clock = new FakeClock();
     cluster.set(`${base}/status`, { status: 'stopped', exitstatus: 'OK' });
   });
-  const logIs = (texts: readonly string[]): void => {
+  const setLog = (texts: readonly string[]): void => {
     for (let start = 0; start <= texts.length; start += 1_000)
       cluster.set(
         `${base}/log?start=${start}&limit=1000`,
@@ -34,7 +34,7 @@ describe('reading the log of a task', () => {
   };
 
   it('returns its lines and exit status', async () => {
-    logIs(['one', 'TASK OK']);
+    setLog(['one', 'TASK OK']);
     const log = await readTaskLog(cluster, upid, clock);
     assert.deepEqual(
       [log.cluster, log.state, log.exit_status, log.lines, log.left_out],
@@ -43,13 +43,13 @@ describe('reading the log of a task', () => {
   });
 
   it('returns the end of a long log', async () => {
-    logIs(Array.from({ length: 3_500 }, (_, index) => `line ${index}`));
+    setLog(Array.from({ length: 3_500 }, (_, index) => `line ${index}`));
     const log = await readTaskLog(cluster, upid, clock);
     assert.deepEqual([log.lines.length, log.lines.at(-1), log.left_out], [2_000, 'line 3499', 'beginning']);
   });
 
   it('removes secrets, including multiline ones, and terminal control characters', async () => {
-    logIs([
+    setLog([
       'qm set 140 --cipassword: hunter2secret',
       'PVEAPIToken=root@pam!x=11111111-2222-3333-4444-555555555555',
       '-----BEGIN OPENSSH PRIVATE KEY-----',
@@ -65,14 +65,14 @@ describe('reading the log of a task', () => {
   });
 
   it('does not report a task with an unrecognized status as stopped', async () => {
-    logIs(['one']);
+    setLog(['one']);
     cluster.set(`${base}/status`, { status: 'dancing', exitstatus: null });
     assert.equal((await readTaskLog(cluster, upid, clock)).state, 'unknown');
   });
 
   it('names the cluster in the error when the log cannot be read', async () => {
-    logIs(['one']);
-    cluster.set(`${base}/status`, lost());
+    setLog(['one']);
+    cluster.set(`${base}/status`, lostResponse());
     await assertRejects(readTaskLog(cluster, upid, clock), 502);
     cluster.set(`${base}/status`, { status: 'running' });
     cluster.set(`${base}/log?start=0&limit=1000`, 'no list');
@@ -80,12 +80,12 @@ describe('reading the log of a task', () => {
   });
 
   it('times out', async () => {
-    const silent = {
+    const unresponsive = {
       ...cluster,
       key: 'lab',
       api: { ...cluster.api, get: () => new Promise<never>(() => undefined) },
     };
-    const reading = assertRejects(readTaskLog(silent, upid, clock), 504);
+    const reading = assertRejects(readTaskLog(unresponsive, upid, clock), 504);
     await clock.advance(10_000);
     await reading;
   });

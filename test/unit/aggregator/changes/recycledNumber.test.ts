@@ -14,8 +14,8 @@ describe('a container recreated with the same VMID', () => {
   const lena = actorNamed('lena', ['view', 'intent_delete_lxc']);
   let harness: DeletionHarness;
 
-  const config = (): Record<string, unknown> => harness.cluster.answers.get(path) as Record<string, unknown>;
-  const makeAnew = (): void => {
+  const config = (): Record<string, unknown> => harness.cluster.responses.get(path) as Record<string, unknown>;
+  const recreate = (): void => {
     const { tags: _tags, ...same } = config();
     harness.cluster.set(path, same);
   };
@@ -32,7 +32,7 @@ describe('a container recreated with the same VMID', () => {
 
   it('is not destroyed under the approval for its predecessor', async () => {
     await harness.service.deletions.approve(1, tom, container);
-    makeAnew();
+    recreate();
     const rejection = await assertRejected(harness.service.executor.execute(1, tom, container), 409, 'guest_replaced');
     assert.match(
       rejection.detail,
@@ -45,7 +45,7 @@ describe('a container recreated with the same VMID', () => {
   });
 
   it('cannot be approved, and is shown as replaced', async () => {
-    makeAnew();
+    recreate();
     assert.equal((await harness.service.deletions.compare(1)).live, 'replaced');
     await assertRejected(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import type { GoodEnd } from '../../../../src/aggregator/changes/approvals/actions/guardedAction.ts';
+import type { TaskSuccess } from '../../../../src/aggregator/changes/approvals/actions/guardedAction.ts';
 import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
 import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
@@ -28,12 +28,12 @@ describe('the result of a rollback', () => {
     const { snapshot, node } = live;
     return { ...{ kind, vmid, node, snapshot }, was_running: 1, target: { name: 's' } } as DeletionRecord;
   };
-  const seen = (sinceEndS: number): GoodEnd => ({ warnings: 0, sinceS: sinceEndS + 5, sinceEndS });
+  const observed = (sinceEndS: number): TaskSuccess => ({ warnings: 0, sinceS: sinceEndS + 5, sinceFinishedS: sinceEndS });
 
   it('waits a limited time for the guest to start', async () => {
     const record = await of('qemu', 105);
-    assert.equal(await rollBackGuest.endWell(record, seen(60), cluster), null);
-    assert.deepEqual(await rollBackGuest.endWell(record, seen(200), cluster), {
+    assert.equal(await rollBackGuest.successResult(record, observed(60), cluster), null);
+    assert.deepEqual(await rollBackGuest.successResult(record, observed(200), cluster), {
       outcome: 'done_with_warnings',
       message: `${approvedActionMessages.rolledBack()} ${approvedActionMessages.notRestarted({ status: 'stopped' })}`,
     });
@@ -45,12 +45,12 @@ describe('the result of a rollback', () => {
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmstart', starttime: clock.now() / 1000 }]);
     const status = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
     cluster.set(status, { status: 'running' });
-    assert.equal(await rollBackGuest.endWell(record, seen(500), cluster), null);
+    assert.equal(await rollBackGuest.successResult(record, observed(500), cluster), null);
     const starttime = clock.now() / 1000;
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmstart', starttime, endtime: starttime }]);
     cluster.set(status, { status: 'stopped', exitstatus: 'got timeout' });
     assert.match(
-      (await rollBackGuest.endWell(record, seen(500), cluster))?.message ?? '',
+      (await rollBackGuest.successResult(record, observed(500), cluster))?.message ?? '',
       patternSequence(
         messagePattern(approvedActionMessages.notRestarted, { status: 'stopped' }),
         messagePattern(changeServiceMessages.haTaskFailed, { node: 'pve1', error: 'got timeout' }),
@@ -61,9 +61,9 @@ describe('the result of a rollback', () => {
   it('warns when the state of the guest cannot be read', async () => {
     const record = await of('qemu', 105);
     cluster.set('/cluster/resources', new HttpFailure('timeout', 'lab', 'no answer'));
-    assert.equal(await rollBackGuest.endWell(record, seen(60), cluster), null);
+    assert.equal(await rollBackGuest.successResult(record, observed(60), cluster), null);
     assert.match(
-      (await rollBackGuest.endWell(record, seen(200), cluster))?.message ?? '',
+      (await rollBackGuest.successResult(record, observed(200), cluster))?.message ?? '',
       patternSequence(
         messagePattern(approvedActionMessages.rolledBack),
         messagePattern(approvedActionMessages.restartUnknown, { error: 'no answer' }),
@@ -75,12 +75,12 @@ describe('the result of a rollback', () => {
     const record = await of('lxc', 201);
     const live = await readLiveGuest(cluster.api, 'lxc', 201, 0);
     assert.ok(!('gone' in live));
-    const end = (message: string) =>
+    const result = (message: string) =>
       rollBackGuest.failureResult(record, live, { kind: 'task_failed', message }, cluster);
-    assert.deepEqual(await end('CT 201 already running'), {
+    assert.deepEqual(await result('CT 201 already running'), {
       outcome: 'done_with_warnings',
       message: `${approvedActionMessages.failedAfterRollback({ error: 'CT 201 already running' })} ${approvedActionMessages.guestRunning()}`,
     });
-    assert.equal((await end("snapshot 's' does not exist")).outcome, 'refused');
+    assert.equal((await result("snapshot 's' does not exist")).outcome, 'refused');
   });
 });

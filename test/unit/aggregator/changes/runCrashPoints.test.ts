@@ -13,7 +13,7 @@ const diffs: readonly IntentDiff[] = [
 ];
 
 /** Returns a fake cluster in which writes take effect, and creations take some time. */
-function worldOf(clock: FakeClock): World {
+function createWorld(clock: FakeClock): World {
   const cluster = new FakeCluster();
   cluster.setNodeClock('pve1', clock);
   cluster.set('/nodes/pve1/tasks', []);
@@ -28,7 +28,7 @@ function worldOf(clock: FakeClock): World {
       clock.setTimeout(() => cluster.set(`${task}/status`, { status: 'stopped', exitstatus: 'OK' }), 5_000);
       return upid;
     }
-    cluster.set(path, { ...(cluster.answers.get(path) as object), ...params });
+    cluster.set(path, { ...(cluster.responses.get(path) as object), ...params });
     return null;
   };
   return { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
@@ -38,19 +38,19 @@ describe('a process that is killed during an apply', () => {
   const mira = actorNamed('mira');
 
   const command = { runUuid: 'run-1', planHash: null, diffs };
-  const scenario = (contacts: number, diesAfter: boolean) =>
-    runKilledScenario(worldOf(new FakeClock()), { contacts, diesAfter, rounds: 4, taskPauseMs: 5_000 }, (service) =>
+  const scenario = (ioCalls: number, isKilledAfter: boolean) =>
+    runKilledScenario(createWorld(new FakeClock()), { ioCalls, isKilledAfter, rounds: 4, taskPauseMs: 5_000 }, (service) =>
       service.apply.start(service.chooseCluster({ cluster: 'lab' }), mira, command),
     );
 
-  for (const diesAfter of [false, true]) {
-    it(`finishes the run and reports each change correctly, when killed ${diesAfter ? 'right after' : 'before'} any I/O call`, async () => {
-      const ends = new Set<string>();
-      let contacts = 0;
-      for (; ; contacts += 1) {
-        const { died, world, run } = await scenario(contacts, diesAfter);
+  for (const isKilledAfter of [false, true]) {
+    it(`finishes the run and reports each change correctly, when killed ${isKilledAfter ? 'right after' : 'before'} any I/O call`, async () => {
+      const results = new Set<string>();
+      let ioCalls = 0;
+      for (; ; ioCalls += 1) {
+        const { died, world, run } = await scenario(ioCalls, isKilledAfter);
         if (!died) break;
-        const where = `killed at I/O call ${contacts}`;
+        const where = `killed at I/O call ${ioCalls}`;
         const { cluster, store, journal } = world;
         const sent = (path: string): number =>
           cluster.writes.filter((write) => write.path === path && write.params.tags !== 'prod;db').length;
@@ -83,16 +83,16 @@ describe('a process that is killed during an apply', () => {
         assert.deepEqual([events[0]?.name, events.at(-1)?.name], ['plan_summary', 'done'], where);
         for (const [index, { status, deletion_request_id: deletionRequestId }] of run.items.entries()) {
           const change = `${where}: change ${index} ended ${status}`;
-          ends.add(`${diffs[index]?.op} ${status}`);
+          results.add(`${diffs[index]?.op} ${status}`);
           if (status === 'cancelled' || status === 'failed')
             assert.equal(reported[index], 0, `${change}, but Proxmox received the call`);
           else assert.equal(reported[index], 1, `${change}, but Proxmox received no call`);
           if (index === 2) assert.equal(deletionRequestId, requests[0]?.id ?? null, change);
         }
       }
-      assert.ok(contacts > 40, `only ${contacts} crash points were tested`);
+      assert.ok(ioCalls > 40, `only ${ioCalls} crash points were tested`);
       // Every possible result must occur, or the test no longer covers the crash points.
-      assert.deepEqual([...ends].sort(), [
+      assert.deepEqual([...results].sort(), [
         'create cancelled',
         'create failed',
         'create succeeded',

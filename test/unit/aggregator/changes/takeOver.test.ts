@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { DeletionHarness, destroyUpid, target, tom } from './deletionHarness.ts';
-import { actorNamed, lost } from './fakeCluster.ts';
+import { actorNamed, lostResponse } from './fakeCluster.ts';
 
 const createUpid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
 const diffs: readonly IntentDiff[] = [
@@ -13,7 +13,7 @@ const diffs: readonly IntentDiff[] = [
 describe('a run whose lease has expired', () => {
   let harness: DeletionHarness;
 
-  const createTaskIs = (status: object): void => {
+  const setCreateTaskStatus = (status: object): void => {
     const path = `/nodes/pve1/tasks/${encodeURIComponent(createUpid)}`;
     harness.cluster.set(`${path}/status`, status);
     harness.cluster.set(`${path}/log`, []);
@@ -30,7 +30,7 @@ describe('a run whose lease has expired', () => {
     const { cluster, service } = harness;
     const write = cluster.onWrite;
     cluster.onWrite = (call) => (call.method === 'POST' ? Promise.resolve(createUpid) : write(call));
-    createTaskIs({ status: 'running' });
+    setCreateTaskStatus({ status: 'running' });
     await service.apply.start(cluster, actorNamed('mira'), { runUuid: 'run-1', planHash: null, diffs });
     await settle();
     // Lease renewals fail, as during a store outage.
@@ -41,20 +41,20 @@ describe('a run whose lease has expired', () => {
   });
 
   it('is not taken over by the process that is still working on it', async () => {
-    await harness.service.cleanup.round();
+    await harness.service.cleanup.runOnce();
     await harness.clock.advance(3_000);
     assert.deepEqual(await statuses(), ['running', 'queued']);
-    createTaskIs({ status: 'stopped', exitstatus: 'OK' });
+    setCreateTaskStatus({ status: 'stopped', exitstatus: 'OK' });
     await harness.clock.advance(3_000);
     assert.deepEqual(await statuses(), ['succeeded', 'succeeded']);
   });
 
   it('is abandoned by its first process once another has taken it over', async () => {
     const other = harness.process('one');
-    await other.cleanup.round();
+    await other.cleanup.runOnce();
     await harness.clock.advance(15_000);
     assert.equal(harness.service.runs.isWorkingOn('run-1'), true);
-    createTaskIs({ status: 'stopped', exitstatus: 'OK' });
+    setCreateTaskStatus({ status: 'stopped', exitstatus: 'OK' });
     await harness.clock.advance(5_000);
     const { run, items } = await found();
     assert.deepEqual([run.state, run.overall], ['done', 'partial']);
@@ -72,14 +72,14 @@ describe('a run whose lease has expired', () => {
 
 describe('a destroy whose call takes longer than a lease', () => {
   let harness: DeletionHarness;
-  let answer: (upid: string) => void;
+  let response: (upid: string) => void;
 
   beforeEach(async () => {
     harness = new DeletionHarness();
     await harness.approved();
     harness.cluster.onDestroy = () =>
       new Promise((resolve) => {
-        answer = resolve;
+        response = resolve;
       });
   });
 
@@ -87,27 +87,27 @@ describe('a destroy whose call takes longer than a lease', () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(60_000);
     assert.deepEqual(await harness.store.deletions.abandoned(harness.clock.now()), []);
-    answer(destroyUpid);
+    response(destroyUpid);
     assert.equal((await executing).upid, destroyUpid);
   });
 
   it('is not taken over by its own process when the lease could not be renewed', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
-    await harness.service.cleanup.round();
+    await harness.service.cleanup.runOnce();
     await harness.clock.advance(5_000);
     assert.equal((await harness.record()).state, 'executing');
-    answer(destroyUpid);
+    response(destroyUpid);
     assert.equal((await executing).upid, destroyUpid);
   });
 
   it('returns the current record when another process has taken it over', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(180_000);
-    harness.cluster.set('/nodes/pve1/tasks', lost());
-    await harness.process('two').cleanup.round();
+    harness.cluster.set('/nodes/pve1/tasks', lostResponse());
+    await harness.process('two').cleanup.runOnce();
     await harness.clock.advance(5_000);
-    answer(destroyUpid);
+    response(destroyUpid);
     const record = await executing;
     assert.deepEqual([record.id, record.state], [1, 'executing']);
     assert.equal(harness.cluster.destroys.length, 1);

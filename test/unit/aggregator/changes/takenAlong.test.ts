@@ -85,7 +85,7 @@ describe('the side effects of a destroy', () => {
   describe('and the latest backup', () => {
     beforeEach(() => {
       const { cluster } = harness;
-      const rows = cluster.answers.get('/cluster/resources') as object[];
+      const rows = cluster.responses.get('/cluster/resources') as object[];
       const storage = (name: string, node: string, shared: number) => ({
         ...{ type: 'storage', storage: name, node, shared, status: 'available', content: 'backup' },
       });
@@ -97,8 +97,8 @@ describe('the side effects of a destroy', () => {
         storage('dumps', 'pve3', 0),
       ]);
     });
-    const backups = (node: string, storage: string, answer: unknown): void =>
-      harness.cluster.set(`/nodes/${node}/storage/${storage}/content?content=backup&vmid=105`, answer);
+    const backups = (node: string, storage: string, response: unknown): void =>
+      harness.cluster.set(`/nodes/${node}/storage/${storage}/content?content=backup&vmid=105`, response);
 
     it('is the newest on any storage, with a shared storage read once', async () => {
       backups('pve2', 'pbs', [{ volid: 'a', vmid: 105, ctime: 100 }]);

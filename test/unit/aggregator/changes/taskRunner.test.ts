@@ -3,7 +3,7 @@ import type { CallResult, Dispatch, TaskJob } from '../../../../src/aggregator/c
 import { TaskRunner } from '../../../../src/aggregator/changes/tasks/taskRunner.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { FakeCluster, lost } from './fakeCluster.ts';
+import { FakeCluster, lostResponse } from './fakeCluster.ts';
 
 describe('the task runner', () => {
   let clock: FakeClock;
@@ -49,11 +49,11 @@ describe('the task runner', () => {
     await clock.advance(11 * 60_000);
     return result;
   };
-  const failing = (error: Error, meanwhile: () => unknown = () => undefined) =>
+  const failing = (error: Error, sideEffect: () => unknown = () => undefined) =>
     runner.run(
       job,
       async () => {
-        meanwhile();
+        sideEffect();
         throw error;
       },
       context(),
@@ -65,29 +65,29 @@ describe('the task runner', () => {
   };
 
   it('adopts the task that its call started when the reply is lost', async () => {
-    assert.equal((await settled(failing(lost(), addTask))).state, 'ok');
+    assert.equal((await settled(failing(lostResponse(), addTask))).state, 'ok');
   });
 
   it('adopts no task that existed before the call, even one from the same second', async () => {
     addTask();
-    assert.equal((await settled(failing(lost()))).state, 'unknown');
+    assert.equal((await settled(failing(lostResponse()))).state, 'unknown');
   });
 
   for (const user of ['tom@pve', 'root@pam!automation'])
     it(`adopts no task of ${user}`, async () => {
-      assert.equal((await settled(failing(lost(), () => addTask({ user })))).state, 'unknown');
+      assert.equal((await settled(failing(lostResponse(), () => addTask({ user })))).state, 'unknown');
     });
 
   it('adopts no task that another step has recorded', async () => {
-    assert.equal((await settled(failing(lost(), () => claimed.add(addTask())))).state, 'unknown');
+    assert.equal((await settled(failing(lostResponse(), () => claimed.add(addTask())))).state, 'unknown');
   });
 
   it('adopts none of two tasks that could both be its own', async () => {
-    assert.equal((await settled(failing(lost(), () => [addTask(), addTask()]))).state, 'unknown');
+    assert.equal((await settled(failing(lostResponse(), () => [addTask(), addTask()]))).state, 'unknown');
   });
 
   it('does not adopt the task of a concurrent step whose reply is still under way', async () => {
-    const dropped = failing(lost());
+    const dropped = failing(lostResponse());
     const slow = runner.run(
       job,
       () => {

@@ -34,17 +34,17 @@ async function selfApprovingSets(name: string): Promise<string[][]> {
   const found: string[][] = [];
   let covered = 0;
   for (const left = [new Map<string, boolean>()]; left.length > 0; ) {
-    const answers = left.pop() ?? assert.fail();
+    const responses = left.pop() ?? assert.fail();
     const has = (permission: string): boolean => {
-      if (!answers.has(permission)) {
-        left.push(new Map([...answers, [permission, true]]));
-        answers.set(permission, false);
+      if (!responses.has(permission)) {
+        left.push(new Map([...responses, [permission, true]]));
+        responses.set(permission, false);
       }
-      return answers.get(permission) === true;
+      return responses.get(permission) === true;
     };
     if (await approvesAlone({ ...actorNamed(name), has }))
-      found.push(permissions.filter((one) => answers.get(one) === true));
-    covered += 2 ** (permissions.length - answers.size);
+      found.push(permissions.filter((item) => responses.get(item) === true));
+    covered += 2 ** (permissions.length - responses.size);
   }
   assert.equal(covered, 2 ** permissions.length);
   return found;

@@ -10,9 +10,9 @@ import { FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const actor: IntentActor = {
-  ...{ actor: 'mira', keyId: 'key-1', keyMadeBy: null, keyMakers: [] },
+  ...{ actor: 'mira', keyId: 'key-1', keyIssuer: null, keyIssuers: [] },
   has: () => true,
-  renewed: () => Promise.resolve(actor),
+  refresh: () => Promise.resolve(actor),
 };
 
 describe('a bulk run whose preconditions do not hold', () => {
@@ -23,7 +23,7 @@ describe('a bulk run whose preconditions do not hold', () => {
     const world = { reason, done: [] as number[] };
     const engine = new RunEngine({
       ...{ store, clock, journal: new MemoryJournal(clock), logger: nullLogger, owner: 'one' },
-      isStoreAway: () => false,
+      isStoreUnavailable: () => false,
       onDidChangeRun: () => undefined,
     });
     const items = [0, 1].map((item_index) =>
@@ -38,12 +38,12 @@ describe('a bulk run whose preconditions do not hold', () => {
         planHash: null,
         items,
         action: 'operate',
-        atOnce: 1,
+        concurrency: 1,
         canContinue: true,
       },
       operateWork({
         ...{ cluster, clock, claims: store.runs, drainNode: null, canContinue: true, wasInterrupted },
-        async doStep(item) {
+        async executeStep(item) {
           if (world.reason === null) world.done.push(item.item_index);
           const status = world.reason === null ? 'succeeded' : 'failed';
           return { ...item, status, reason: world.reason, message: world.reason, ended_at_ms: clock.now() };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as z from 'zod';
 import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
 import { ReplyError } from '../../../../src/aggregator/serve/replyError.ts';
-import { maxDiffs, readDiff } from '../../../../src/contract/intent/diff.ts';
+import { maxDiffs, parseDiff } from '../../../../src/contract/intent/diff.ts';
 import { planRequestSchema } from '../../../../src/contract/intent/plan.ts';
 import { operateRequestSchema } from '../../../../src/contract/operate/operateRoutes.ts';
 import { parseWithinLimits, sizeLimitsOf } from '../../../../src/contract/sizeLimits.ts';
@@ -81,7 +81,7 @@ describe('size limits of a request', () => {
   });
 
   it('block only the change whose payload has an oversized list', () => {
-    const read = readDiff({ op: 'update', kind: 'qemu', payload: { vmid: 100, disks: list(33, 0) } }, 0);
+    const read = parseDiff({ op: 'update', kind: 'qemu', payload: { vmid: 100, disks: list(33, 0) } }, 0);
     assert.equal('problem' in read && read.problem.path, 'payload.disks');
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { snapshot } from '../../../../src/contract/operate/guest/snapshots.ts';
 import { optionChoicesSchema } from '../../../../src/contract/operate/optionChoices.ts';
-import { textFault } from '../../../../src/contract/operate/verbOption.ts';
+import { validateText } from '../../../../src/contract/operate/verbOption.ts';
 import { operationOptionsSchema } from '../../../../src/contract/operate/verbs.ts';
 import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
 import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
@@ -45,12 +45,12 @@ describe('the options of an operation', () => {
   it('are validated the same way by the form and the schema', () => {
     const isTaken = (name: unknown) => operationOptionsSchema('snapshot').safeParse({ name }).success;
     for (const name of ['before-upgrade', 'ab'])
-      assert.deepEqual([textFault(snapshot.takes.name, name), isTaken(name)], [null, true], name);
+      assert.deepEqual([validateText(snapshot.options.name, name), isTaken(name)], [null, true], name);
     for (const name of ['a', 'current', '1st', 'two words', 'x'.repeat(41)]) {
-      assert.notEqual(textFault(snapshot.takes.name, name), null, name);
+      assert.notEqual(validateText(snapshot.options.name, name), null, name);
       assert.equal(isTaken(name), false, name);
     }
-    const begun = snapshot.suggested?.({ name: null }, new Date(2026, 11, 3, 4, 5));
+    const begun = snapshot.defaultOptions?.({ name: null }, new Date(2026, 11, 3, 4, 5));
     assert.deepEqual(begun, { name: 'before-2026-12-03-0405' });
   });
 

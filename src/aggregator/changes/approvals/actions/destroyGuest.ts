@@ -3,13 +3,13 @@ import { permissionFor } from '../../intentActor.ts';
 import { destroyLxc } from '../../irreversible/destroyLxc.ts';
 import { destroyQemu } from '../../irreversible/destroyQemu.ts';
 import { deriveOutcome } from '../../judgeOutcome.ts';
-import { linkedClones, neededBy } from '../../probe/linkedClones.ts';
-import { replacement } from '../replacement.ts';
-import { readTakenAlong } from '../takenAlong.ts';
+import { linkedClones, linkedClonesText } from '../../probe/linkedClones.ts';
+import { replacementReason } from '../replacement.ts';
+import { readDeletionSideEffects } from '../takenAlong.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
-import { type ActionEnd, type GuardedAction, unknownEnd } from './guardedAction.ts';
-import { leftVolumes } from './leftVolumes.ts';
-import { notRemoved } from './notRemoved.ts';
+import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
+import { checkRemainingVolumes } from './leftVolumes.ts';
+import { readUnremovedDisks } from './notRemoved.ts';
 
 /** The guarded action that deletes a guest. */
 
@@ -38,7 +38,7 @@ export const destroyGuest: GuardedAction = {
         message: approvedActionMessages.guestProtected({ vmid, cluster }),
       };
     const clones = await linkedClones(api, { vmid, kind, node, config });
-    return clones.length === 0 ? null : { code: 'template_in_use', message: neededBy(vmid, clones) };
+    return clones.length === 0 ? null : { code: 'template_in_use', message: linkedClonesText(vmid, clones) };
   },
 
   blocker({ cluster, vmid }, live) {
@@ -56,14 +56,14 @@ export const destroyGuest: GuardedAction = {
     );
   },
 
-  consequences: ({ vmid }, _live, { api }) => readTakenAlong(api, vmid),
+  sideEffects: ({ vmid }, _live, { api }) => readDeletionSideEffects(api, vmid),
 
   send: ({ kind, node, vmid }, _live, { destroyer }) =>
     (kind === 'lxc' ? destroyLxc : destroyQemu)(destroyer, node, vmid),
 
-  async endWell({ upid, node }, { warnings }, { api }) {
-    const left = upid === null ? [] : await notRemoved(api, upid);
-    if (warnings === 0 && left?.length === 0) return { outcome: deriveOutcome('all', 'well'), message: null };
+  async successResult({ upid, node }, { warnings }, { api }) {
+    const remaining = upid === null ? [] : await readUnremovedDisks(api, upid);
+    if (warnings === 0 && remaining?.length === 0) return { outcome: deriveOutcome('all', 'well'), message: null };
     const summary =
       warnings === 0
         ? approvedActionMessages.deleted()
@@ -71,19 +71,19 @@ export const destroyGuest: GuardedAction = {
     return {
       outcome: deriveOutcome('all', 'warnings'),
       message:
-        left === null || left.length === 0
+        remaining === null || remaining.length === 0
           ? `${summary} ${approvedActionMessages.disksMayRemain()}`
-          : `${summary} ${approvedActionMessages.disksRemain({ disks: left.join(', '), node })}`,
+          : `${summary} ${approvedActionMessages.disksRemain({ disks: remaining.join(', '), node })}`,
     };
   },
 
-  async failureResult(record, live, evidence, { api }): Promise<ActionEnd> {
+  async failureResult(record, live, evidence, { api }): Promise<ActionResult> {
     const { vmid, node } = record;
-    const why =
+    const reason =
       evidence.kind === 'no_task'
         ? approvedActionMessages.responseLost({ error: evidence.message })
         : evidence.message;
-    const unknown = (detail?: string): ActionEnd => unknownEnd(record, destroyGuest, why, detail);
+    const unknown = (detail?: string): ActionResult => unknownResult(record, destroyGuest, reason, detail);
     if (live === null)
       return evidence.kind === 'no_task'
         ? {
@@ -92,7 +92,7 @@ export const destroyGuest: GuardedAction = {
           }
         : {
             outcome: deriveOutcome('all', 'error'),
-            message: approvedActionMessages.deletedWithError({ error: why }),
+            message: approvedActionMessages.deletedWithError({ error: reason }),
           };
     // A partly destroyed guest has neither its identity nor its tag, so check the lock first.
     if (live.lock === destroyGuest.lock)
@@ -100,22 +100,22 @@ export const destroyGuest: GuardedAction = {
         ? unknown(approvedActionMessages.deletionIncomplete())
         : {
             outcome: deriveOutcome('part', 'error'),
-            message: approvedActionMessages.configRemains({ error: why, vmid, node }),
+            message: approvedActionMessages.configRemains({ error: reason, vmid, node }),
           };
-    if (replacement(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
+    if (replacementReason(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (evidence.kind === 'task_lost') return unknown();
-    if (evidence.kind === 'task_failed' && !earlyFailurePattern.test(why)) {
-      const disks = await leftVolumes(api, live);
+    if (evidence.kind === 'task_failed' && !earlyFailurePattern.test(reason)) {
+      const disks = await checkRemainingVolumes(api, live);
       if (disks === null) return unknown(approvedActionMessages.disksUnknown());
-      const { gone, left } = disks;
-      const params = { error: why, vmid, node, deleted: gone.join(', ') };
+      const { gone, remaining } = disks;
+      const params = { error: reason, vmid, node, deleted: gone.join(', ') };
       if (gone.length > 0)
         return {
           outcome: deriveOutcome('part', 'error'),
           message:
-            left.length === 0
+            remaining.length === 0
               ? approvedActionMessages.allDisksDeleted(params)
-              : approvedActionMessages.someDisksDeleted({ ...params, remaining: left.join(', ') }),
+              : approvedActionMessages.someDisksDeleted({ ...params, remaining: remaining.join(', ') }),
         };
     }
     return {
@@ -123,7 +123,7 @@ export const destroyGuest: GuardedAction = {
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notDeleted()}`
-          : `${changeServiceMessages.proxmoxError({ error: why })} ${approvedActionMessages.notDeleted()}`,
+          : `${changeServiceMessages.proxmoxError({ error: reason })} ${approvedActionMessages.notDeleted()}`,
     };
   },
 };

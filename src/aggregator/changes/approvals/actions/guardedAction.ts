@@ -1,7 +1,7 @@
 import type {
   RequestAction,
   RequestTarget,
-  TakenAlong,
+  SideEffect,
 } from '../../../../contract/intent/deletionRequest.ts';
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { DeletionRecord } from '../../../store/deletionRepository.ts';
@@ -19,7 +19,7 @@ export interface ApprovalBlocker {
 }
 
 /** What is known about an unsuccessful call, apart from the state of the guest. */
-export type Evidence =
+export type FailureEvidence =
   /** The task failed. */
   | { readonly kind: 'task_failed'; readonly message: string }
   /** The task can no longer be followed. */
@@ -28,15 +28,15 @@ export type Evidence =
   | { readonly kind: 'no_task'; readonly message: string };
 
 /** Details of a task that succeeded. */
-export interface GoodEnd {
+export interface TaskSuccess {
   readonly warnings: number;
   /** Seconds since the call, at the moment it is read. */
   readonly sinceS: number;
   /** Seconds since the task was seen to have finished. */
-  readonly sinceEndS: number;
+  readonly sinceFinishedS: number;
 }
 
-export interface ActionEnd {
+export interface ActionResult {
   readonly outcome: Outcome;
   readonly message: string | null;
 }
@@ -68,11 +68,11 @@ export interface GuardedAction {
   /** Returns what prevents executing the action now. */
   blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Lists the side effects for the approver; `null` when they cannot be read. */
-  consequences(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<TakenAlong[] | null>;
+  sideEffects(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<SideEffect[] | null>;
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
   send(record: DeletionRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
   /** Returns the result after a successful task; `null` while it is not yet known. */
-  endWell(record: DeletionRecord, end: GoodEnd, cluster: IntentCluster): Promise<ActionEnd | null>;
+  successResult(record: DeletionRecord, result: TaskSuccess, cluster: IntentCluster): Promise<ActionResult | null>;
   /**
    * Derives the result of an unsuccessful call from the guest's current state. `live` is `null` if the guest no
    * longer exists.
@@ -80,9 +80,9 @@ export interface GuardedAction {
   failureResult(
     record: DeletionRecord,
     live: LiveGuest | null,
-    evidence: Evidence,
+    evidence: FailureEvidence,
     cluster: IntentCluster,
-  ): ActionEnd | Promise<ActionEnd>;
+  ): ActionResult | Promise<ActionResult>;
 }
 
 /** The target of a new request. */
@@ -98,12 +98,12 @@ export interface ActionRequest {
 export type ActionSubject = Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'node' | 'target'>;
 
 /** Returns an unknown result whose message says where to check. `reason` is a clause, and `detail` a whole sentence. */
-export function unknownEnd(
+export function unknownResult(
   { vmid, cluster, node }: DeletionRecord,
   { label }: Pick<GuardedAction, 'label'>,
   reason: string,
   detail?: string,
-): ActionEnd {
+): ActionResult {
   return {
     outcome: deriveOutcome('unclear', 'nothing'),
     message: [

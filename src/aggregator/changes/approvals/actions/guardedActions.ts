@@ -1,5 +1,5 @@
 import type { RequestAction } from '../../../../contract/intent/deletionRequest.ts';
-import type { Need } from '../../preflight/rightsFindings.ts';
+import type { PrivilegeRequirement } from '../../preflight/rightsFindings.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
@@ -12,11 +12,11 @@ export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
 };
 
 /** Returns the privileges that the cluster's API token needs for an action. */
-export function needOf({ privileges, label }: GuardedAction, vmid: number): Need {
+export function requiredPrivilegeOf({ privileges, label }: GuardedAction, vmid: number): PrivilegeRequirement {
   return {
     privileges,
     paths: [`/vms/${vmid}`],
-    what: approvedActionMessages.privilegePurpose({ action: label, vmid }),
+    purpose: approvedActionMessages.privilegePurpose({ action: label, vmid }),
   };
 }
 

@@ -9,9 +9,9 @@ import type { LiveGuest } from '../guestSnapshot.ts';
 const contentRow = z.object({ volid: z.string().min(1) });
 
 /** The configured disks of a guest after a failed destroy, split by whether they still exist. */
-export interface LeftVolumes {
+export interface RemainingVolumes {
   readonly gone: readonly string[];
-  readonly left: readonly string[];
+  readonly remaining: readonly string[];
 }
 
 /**
@@ -19,17 +19,17 @@ export interface LeftVolumes {
  * configuration, so an interrupted destroy can leave a guest that looks intact. Returns `null` when this cannot be
  * checked: Proxmox lists the disks only for a token with Datastore.Allocate on the storage.
  */
-export async function leftVolumes(api: ClusterApi, live: LiveGuest): Promise<LeftVolumes | null> {
+export async function checkRemainingVolumes(api: ClusterApi, live: LiveGuest): Promise<RemainingVolumes | null> {
   const { vmid, kind, config } = live.snapshot;
   const disks = kind === 'unknown' ? [] : volumesOf(kind, config);
   const found = new Set<string>();
   try {
     for (const storage of new Set(disks.map(storageOf))) {
       const path = `/storage/${storage}`;
-      const may = parsePermissions(await api.get(`/access/permissions?path=${encodeURIComponent(path)}`));
-      if (may?.get(path)?.has('Datastore.Allocate') !== true) return null;
-      const place = `/nodes/${encodeURIComponent(live.node)}/storage/${encodeURIComponent(storage)}`;
-      const data = await api.get(`${place}/content?vmid=${vmid}`);
+      const granted = parsePermissions(await api.get(`/access/permissions?path=${encodeURIComponent(path)}`));
+      if (granted?.get(path)?.has('Datastore.Allocate') !== true) return null;
+      const storagePath = `/nodes/${encodeURIComponent(live.node)}/storage/${encodeURIComponent(storage)}`;
+      const data = await api.get(`${storagePath}/content?vmid=${vmid}`);
       if (!Array.isArray(data)) return null;
       for (const { volid } of parsePveRows(contentRow, data).rows) found.add(volid);
     }
@@ -37,7 +37,7 @@ export async function leftVolumes(api: ClusterApi, live: LiveGuest): Promise<Lef
     if (error instanceof HttpFailure) return null;
     throw error;
   }
-  const keys = (isThere: boolean): string[] =>
-    disks.filter(({ volid }) => found.has(volid) === isThere).map(({ key }) => key);
-  return { gone: keys(false), left: keys(true) };
+  const keys = (exists: boolean): string[] =>
+    disks.filter(({ volid }) => found.has(volid) === exists).map(({ key }) => key);
+  return { gone: keys(false), remaining: keys(true) };
 }

@@ -15,25 +15,25 @@ const storageRow = z.object({
 });
 
 /** Storage types that support a rollback only to the latest snapshot. */
-const linearTypes: ReadonlySet<string | null> = new Set(['zfspool', 'zfs', 'lvm']);
+const latestOnlyTypes: ReadonlySet<string | null> = new Set(['zfspool', 'zfs', 'lvm']);
 
 /**
  * Returns the first disk of a snapshot that cannot be rolled back past a newer snapshot. Returns `null` if there is
  * none or the check fails, which is safe because Proxmox also checks before it changes anything.
  */
-export async function newestOnly(
+export async function findLatestOnlyDisk(
   { kind, node, vmid, target }: ActionSubject,
   api: ClusterApi,
 ): Promise<GuestVolume | null> {
   const config = `${guestPath(node, kind, vmid)}/config?snapshot=${encodeURIComponent(target?.name ?? '')}`;
   try {
-    const [then, storages] = await Promise.all([api.get(config), api.get('/storage')]);
+    const [snapshotConfig, storages] = await Promise.all([api.get(config), api.get('/storage')]);
     const { rows } = parsePveRows(storageRow, Array.isArray(storages) ? storages : []);
-    const linear = rows.filter(
-      (row) => linearTypes.has(row.type) || row['snapshot-as-volume-chain'] === true,
+    const latestOnly = rows.filter(
+      (row) => latestOnlyTypes.has(row.type) || row['snapshot-as-volume-chain'] === true,
     );
-    const names = new Set(linear.map(({ storage }) => storage));
-    return volumesOf(kind, readableConfig(then) ?? {}).find((one) => names.has(storageOf(one))) ?? null;
+    const names = new Set(latestOnly.map(({ storage }) => storage));
+    return volumesOf(kind, readableConfig(snapshotConfig) ?? {}).find((candidate) => names.has(storageOf(candidate))) ?? null;
   } catch (error) {
     if (error instanceof HttpFailure) return null;
     throw error;

@@ -13,7 +13,7 @@ const logLines = 1_000;
  * Returns the disks that a destroy task could not remove, according to its log; `null` when the log cannot be read.
  * Some Proxmox versions do not count this as a warning and end the task with `OK`.
  */
-export async function notRemoved(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
+export async function readUnremovedDisks(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
   try {
     const data = await api.get(`${taskPath(upid)}/log?start=0&limit=${logLines}`);
     if (!Array.isArray(data)) return null;

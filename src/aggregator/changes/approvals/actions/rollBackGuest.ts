@@ -1,4 +1,4 @@
-import type { TakenAlong } from '../../../../contract/intent/deletionRequest.ts';
+import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { readableConfig } from '../../../../pve/guestDetail.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
@@ -8,11 +8,11 @@ import { guestPath } from '../../intentCluster.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
 import { deriveOutcome } from '../../judgeOutcome.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
-import { hasGeneration, replacement } from '../replacement.ts';
+import { hasGeneration, replacementReason } from '../replacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
-import { type ActionEnd, type GuardedAction, unknownEnd } from './guardedAction.ts';
-import { newestOnly } from './newestOnly.ts';
-import { leftAfterStart, notRunning, startFailurePattern } from './startAfterRollback.ts';
+import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
+import { findLatestOnlyDisk } from './newestOnly.ts';
+import { restartWarnings, notRunningText, startFailurePattern } from './startAfterRollback.ts';
 
 /** The guarded action that rolls a guest back to a snapshot. */
 
@@ -33,14 +33,14 @@ const ignoredKeys: ReadonlySet<string> = new Set([
   'runningcpu',
 ]);
 
-function settingChange(key: string, now: string | undefined, then: string | undefined): string {
-  if (then !== undefined)
-    return now === undefined
-      ? approvedActionMessages.settingRestored({ key, restored: then })
-      : approvedActionMessages.settingChanges({ key, current: now, restored: then });
+function settingChange(key: string, current: string | undefined, snapshotValue: string | undefined): string {
+  if (snapshotValue !== undefined)
+    return current === undefined
+      ? approvedActionMessages.settingRestored({ key, restored: snapshotValue })
+      : approvedActionMessages.settingChanges({ key, current, restored: snapshotValue });
   return /^(?:scsi|virtio|sata|ide|mp)\d+$/.test(key)
-    ? approvedActionMessages.diskDetached({ key, current: now ?? '' })
-    : approvedActionMessages.settingRemoved({ key, current: now ?? '' });
+    ? approvedActionMessages.diskDetached({ key, current: current ?? '' })
+    : approvedActionMessages.settingRemoved({ key, current: current ?? '' });
 }
 
 function powerChange(isRunning: boolean, hasMemory: boolean): string {
@@ -77,10 +77,10 @@ export const rollBackGuest: GuardedAction = {
   /** Checks that the snapshot is still the requested one, because its name may have been reused. */
   async blocker(subject, _live, { api }) {
     const { cluster, vmid, target } = subject;
-    const named = target?.name ?? '';
+    const snapshotName = target?.name ?? '';
     const snapshots = await readSnapshots(api, subject);
-    const found = snapshots.find(({ name }) => name === named);
-    const params = { snapshot: named, vmid, cluster };
+    const found = snapshots.find(({ name }) => name === snapshotName);
+    const params = { snapshot: snapshotName, vmid, cluster };
     if (found === undefined)
       return { code: 'snapshot_gone', message: approvedActionMessages.snapshotMissing(params) };
     if (target?.taken_at != null && found.snaptime !== target.taken_at)
@@ -94,32 +94,32 @@ export const rollBackGuest: GuardedAction = {
         message: approvedActionMessages.snapshotIncomplete({ ...params, state: found.snapstate }),
       };
     const newer = snapshots.filter(({ snaptime }) => (snaptime ?? 0) > (found.snaptime ?? 0));
-    const stuck = newer.length === 0 ? null : await newestOnly(subject, api);
-    if (stuck !== null)
+    const blockingDisk = newer.length === 0 ? null : await findLatestOnlyDisk(subject, api);
+    if (blockingDisk !== null)
       return {
         code: 'snapshot_not_newest',
         message: approvedActionMessages.snapshotNotLatest({
-          disk: stuck.key,
+          disk: blockingDisk.key,
           vmid,
           cluster,
-          storage: storageOf(stuck),
+          storage: storageOf(blockingDisk),
           newer: newer.map(({ name }) => name).join(', '),
         }),
       };
     return null;
   },
 
-  async consequences({ node, kind, vmid, target }, live, { api }) {
+  async sideEffects({ node, kind, vmid, target }, live, { api }) {
     const config = `${guestPath(node, kind, vmid)}/config?snapshot=${encodeURIComponent(target?.name ?? '')}`;
-    let then: Record<string, string>;
+    let snapshotValue: Record<string, string>;
     try {
-      then = readableConfig(await api.get(config)) ?? {};
+      snapshotValue = readableConfig(await api.get(config)) ?? {};
     } catch (error) {
       if (error instanceof HttpFailure) return null;
       throw error;
     }
-    const now = live.snapshot.config;
-    const keys = [...new Set([...Object.keys(now), ...Object.keys(then)])].sort();
+    const current = live.snapshot.config;
+    const keys = [...new Set([...Object.keys(current), ...Object.keys(snapshotValue)])].sort();
     return [
       { subject: 'data', id: null, message: approvedActionMessages.dataLost() },
       {
@@ -128,12 +128,12 @@ export const rollBackGuest: GuardedAction = {
         message: powerChange(live.status === 'running', target?.with_memory === true),
       },
       ...keys
-        .filter((key) => !ignoredKeys.has(key) && now[key] !== then[key])
+        .filter((key) => !ignoredKeys.has(key) && current[key] !== snapshotValue[key])
         .map(
-          (key): TakenAlong => ({
+          (key): SideEffect => ({
             subject: 'setting',
             id: key,
-            message: settingChange(key, now[key], then[key]),
+            message: settingChange(key, current[key], snapshotValue[key]),
           }),
         ),
     ];
@@ -144,28 +144,28 @@ export const rollBackGuest: GuardedAction = {
     return sendRollback(api, record, record.target.name, live.status === 'running');
   },
 
-  async endWell(record, end, { api }) {
-    const left = record.was_running === 1 ? await leftAfterStart(record, end, api) : [];
-    if (left === null) return null;
-    const toRead =
-      end.warnings === 0 ? left : [...left, changeServiceMessages.taskWarnings({ count: end.warnings })];
-    return toRead.length === 0
+  async successResult(record, result, { api }) {
+    const remaining = record.was_running === 1 ? await restartWarnings(record, result, api) : [];
+    if (remaining === null) return null;
+    const warnings =
+      result.warnings === 0 ? remaining : [...remaining, changeServiceMessages.taskWarnings({ count: result.warnings })];
+    return warnings.length === 0
       ? { outcome: deriveOutcome('all', 'well'), message: null }
       : {
           outcome: deriveOutcome('all', 'warnings'),
-          message: [approvedActionMessages.rolledBack(), ...toRead].join(' '),
+          message: [approvedActionMessages.rolledBack(), ...warnings].join(' '),
         };
   },
 
-  failureResult(record, live, evidence): ActionEnd {
+  failureResult(record, live, evidence): ActionResult {
     const { vmid, target } = record;
-    const why =
+    const reason =
       evidence.kind === 'no_task'
         ? approvedActionMessages.responseLost({ error: evidence.message })
         : evidence.message;
-    const unknown = (detail?: string): ActionEnd => unknownEnd(record, rollBackGuest, why, detail);
+    const unknown = (detail?: string): ActionResult => unknownResult(record, rollBackGuest, reason, detail);
     if (live === null) return unknown(approvedActionMessages.guestGone());
-    if (replacement(record, live, { mayBeRolledBack: true }) !== null)
+    if (replacementReason(record, live, { mayBeRolledBack: true }) !== null)
       return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (live.lock === rollBackGuest.lock)
       return evidence.kind === 'no_task'
@@ -173,31 +173,31 @@ export const rollBackGuest: GuardedAction = {
         : {
             outcome: deriveOutcome('part', 'error'),
             message: approvedActionMessages.partlyRolledBack({
-              error: why,
+              error: reason,
               vmid,
               status: live.status ?? changeServiceMessages.unknownState(),
               snapshot: target?.name ?? '',
             }),
           };
     // Proxmox assigns a new VM generation ID at the end of a rollback, and only then starts the VM.
-    if (replacement(record, live) !== null || (evidence.kind === 'task_failed' && startFailurePattern.test(why)))
+    if (replacementReason(record, live) !== null || (evidence.kind === 'task_failed' && startFailurePattern.test(reason)))
       return {
         outcome: deriveOutcome('all', 'warnings'),
         message: [
-          approvedActionMessages.failedAfterRollback({ error: why }),
-          live.status === 'running' ? approvedActionMessages.guestRunning() : notRunning(record, live.status),
+          approvedActionMessages.failedAfterRollback({ error: reason }),
+          live.status === 'running' ? approvedActionMessages.guestRunning() : notRunningText(record, live.status),
         ].join(' '),
       };
     // A VM without a generation ID may have been rolled back and then failed to resume from the saved RAM.
-    const isUnreported =
+    const isUndetectable =
       record.kind === 'qemu' && target?.with_memory === true && !hasGeneration(record.snapshot);
-    if (evidence.kind === 'task_lost' || isUnreported) return unknown();
+    if (evidence.kind === 'task_lost' || isUndetectable) return unknown();
     return {
       outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notRolledBack()}`
-          : `${changeServiceMessages.proxmoxError({ error: why })} ${approvedActionMessages.notRolledBack()}`,
+          : `${changeServiceMessages.proxmoxError({ error: reason })} ${approvedActionMessages.notRolledBack()}`,
     };
   },
 };

@@ -6,7 +6,7 @@ import { locateGuest, readGuestStatus } from '../../probe/guestState.ts';
 import { failedHaTask } from '../../tasks/haTasks.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
-import type { GoodEnd } from './guardedAction.ts';
+import type { TaskSuccess } from './guardedAction.ts';
 
 /** Checks that a guest is running again after its rollback. */
 
@@ -22,34 +22,34 @@ export const startFailurePattern = /^(?:(?:CT|VM) \d+ already running|cluster no
  * Returns warnings for a guest that was running before its rollback: none once it runs again, and `null` while that
  * is not yet known. Proxmox starts the guest in a separate task, whose result the rollback task does not report.
  */
-export async function leftAfterStart(
+export async function restartWarnings(
   record: DeletionRecord,
-  end: GoodEnd,
+  success: TaskSuccess,
   api: ClusterApi,
 ): Promise<readonly string[] | null> {
-  const isLate = end.sinceEndS >= startTimeoutS;
+  const hasTimedOut = success.sinceFinishedS >= startTimeoutS;
   try {
     const guest = await locateGuest(api, record.vmid);
     if (guest === null) return [approvedActionMessages.guestGone()];
     const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
     const state = status === 'running' ? (qmpstatus ?? status) : status;
     if (state === 'running') return [];
-    const failed = await failedHaTask(api, guest, startTasks, end);
+    const failed = await failedHaTask(api, guest, startTasks, success);
     // HA retries automatically.
-    if (!isLate && (failed === null || ha === null || ha.managed === true)) return null;
+    if (!hasTimedOut && (failed === null || ha === null || ha.managed === true)) return null;
     if (failed === null && (await listRunningTasks(api, { ...guest, types: startTasks })).length > 0)
       return null;
-    return [notRunning(record, state), ...(failed === null ? [] : [failed.message])];
+    return [notRunningText(record, state), ...(failed === null ? [] : [failed.message])];
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    return isLate ? [approvedActionMessages.restartUnknown({ error: error.message })] : null;
+    return hasTimedOut ? [approvedActionMessages.restartUnknown({ error: error.message })] : null;
   }
 }
 
 /** Describes a guest that is not running after its rollback. */
-export function notRunning({ was_running: ran }: DeletionRecord, state: string | null): string {
+export function notRunningText({ was_running: wasRunning }: DeletionRecord, state: string | null): string {
   const status = state ?? changeServiceMessages.unknownState();
-  return ran === 1
+  return wasRunning === 1
     ? approvedActionMessages.notRestarted({ status })
     : approvedActionMessages.guestStatus({ status });
 }

@@ -1,7 +1,7 @@
 import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestOperation, misfit } from '../guestVerb.ts';
+import { guestOperation, applicabilityBlocker } from '../guestVerb.ts';
 import { listStorages } from '../storageChoices.ts';
 
 /** The live checks of the backup operation. */
@@ -10,7 +10,7 @@ import { listStorages } from '../storageChoices.ts';
 const commandLines = 5;
 
 export const backup = guestOperation(declared, {
-  afterCancel: guestStepMessages.backupCanceled(),
+  cancelHint: guestStepMessages.backupCanceled(),
 
   async identify(upids, _guest, { storage }, api) {
     const matching: string[] = [];
@@ -24,7 +24,7 @@ export const backup = guestOperation(declared, {
   },
 
   blocker: (guest, { mode }) =>
-    misfit(declared, guest) ??
+    applicabilityBlocker(declared, guest) ??
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',

@@ -3,20 +3,20 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../intentCluster.ts';
 import { privilegeFindings } from '../../preflight/rightsFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
-import { isNumberFree } from '../../probe/guestNumber.ts';
+import { isVmidFree } from '../../probe/guestNumber.ts';
 import { identifyCloneTask } from '../../tasks/cloneTask.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestOperation, misfit } from '../guestVerb.ts';
+import { guestOperation, applicabilityBlocker } from '../guestVerb.ts';
 
 /** The clone operation, with its live checks and its verification. */
 export const clone = guestOperation(declared, {
-  afterCancel: guestStepMessages.cloneCanceled(),
+  cancelHint: guestStepMessages.cloneCanceled(),
 
-  async isSo({ node, kind }, { name }, api, sent) {
+  async isInDesiredState({ node, kind }, { name }, api, sent) {
     if (sent === null) return false;
     // Steps of release 0.2.0 did not store the new VMID.
     if (sent.newVmid === null) return sent.isConfirmed;
-    if (await isNumberFree(api, sent.newVmid)) return false;
+    if (await isVmidFree(api, sent.newVmid)) return false;
     try {
       const { values } = await readGuestConfig(api, node, kind, sent.newVmid);
       return sent.isConfirmed || (values.lock === undefined && (values.name ?? values.hostname) === name);
@@ -33,8 +33,8 @@ export const clone = guestOperation(declared, {
 
   async blocker(guest, { linked }, api) {
     const { node, kind, vmid } = guest;
-    const unfit = misfit(declared, guest);
-    if (unfit !== null) return unfit;
+    const inapplicable = applicabilityBlocker(declared, guest);
+    if (inapplicable !== null) return inapplicable;
     if (linked === true && !guest.isTemplate)
       return {
         code: 'guest_is_no_template',
@@ -51,9 +51,9 @@ export const clone = guestOperation(declared, {
     ]);
     const path = `${guestPath(node, kind, vmid)}/clone`;
     const call = { method: 'POST', path, params: { newid: String(newid) }, standing: existingConfig } as const;
-    const [lacking = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
-    return lacking;
+    const [missingPrivilege = null] = await privilegeFindings(kind, [call], new ClusterProbe(api));
+    return missingPrivilege;
   },
 
-  more: async (_guest, _options, { reserveVmid }) => ({ newid: await reserveVmid() }),
+  extraParams: async (_guest, _options, { reserveVmid }) => ({ newid: await reserveVmid() }),
 });

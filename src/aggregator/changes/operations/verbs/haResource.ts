@@ -3,21 +3,21 @@ import type { HaResourceOperationOptions } from '../../../../contract/operate/ha
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
-import { haProgress, isHaWorking, whyHaGaveUp } from '../haProgress.ts';
+import { haProgress, isHaWorking, findHaFailure } from '../haProgress.ts';
 import { disarmedOf } from '../haStatusSnapshot.ts';
 import { haStepMessages } from '../haStepMessages.ts';
-import { whyMoveFailed } from '../moveResult.ts';
-import { readOperatedGuest } from '../operatedGuest.ts';
-import { haResources, type OperatedResource, requestedStateOf } from '../operatedResource.ts';
+import { findMoveFailure } from '../moveResult.ts';
+import { readGuestSubject } from '../operatedGuest.ts';
+import { haResources, type HaResourceSubject, requestedStateOf } from '../operatedResource.ts';
 import type { SentOperation, Operation, StepBlocker } from '../verb.ts';
 import { hasComment } from './haComment.ts';
-import { keepingSecrets } from './keepSecrets.ts';
+import { preservingSecrets } from './keepSecrets.ts';
 import { migrate } from './migrate.ts';
 
 /** The operations that add, remove, configure and move HA resources. */
 
 /** The HA states that satisfy each requested state. */
-const fulfils: Readonly<Record<string, readonly string[]>> = {
+const satisfyingStates: Readonly<Record<string, readonly string[]>> = {
   started: ['started'],
   stopped: ['stopped'],
   disabled: ['disabled', 'stopped'],
@@ -29,28 +29,28 @@ const resourceOperation = {
   on: haResources,
   taskTypes: [],
   isIdempotent: true,
-  progress: ({ haState }: OperatedResource) => haProgress(haState),
+  progress: ({ haState }: HaResourceSubject) => haProgress(haState),
 } as const;
 
 /** After the manager has dropped a resource, its node may still carry out the last command for one more round. */
-function hasNodeLetGo({ ha, node, isNodeDown }: OperatedResource, first: OperatedResource): boolean {
+function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
   const roundAt = ha.lrmTimes.get(node) ?? null;
   return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);
 }
 
 /** Returns whether both the HA state and the guest match the requested state. */
-async function isInRequestedState(resource: OperatedResource, api: ClusterApi): Promise<boolean> {
+async function isInRequestedState(resource: HaResourceSubject, api: ClusterApi): Promise<boolean> {
   const { entry, haState, vmid, isNodeDown } = resource;
   const requested = entry === null ? null : requestedStateOf(entry);
-  if (requested === null || haState === null || fulfils[requested]?.includes(haState) !== true) return false;
+  if (requested === null || haState === null || satisfyingStates[requested]?.includes(haState) !== true) return false;
   // The status shows `ignored` as soon as the configuration does.
   if (requested === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
   if (isNodeDown) return true;
-  const guest = await readOperatedGuest(api, vmid);
+  const guest = await readGuestSubject(api, vmid);
   return requested === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
 
-function notManaged({ entry, vmid }: OperatedResource): StepBlocker | null {
+function notManaged({ entry, vmid }: HaResourceSubject): StepBlocker | null {
   return entry === null
     ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
     : null;
@@ -69,49 +69,49 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
   };
 }
 
-export const addToHa: Operation<OperatedResource, HaResourceOperationOptions<'add_to_ha'>> = {
+export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'add_to_ha'>> = {
   ...resourceOperation,
-  done: () => haStepMessages.added(),
-  already: () => haStepMessages.alreadyManaged(),
-  isNoted: ({ entry }) => entry !== null,
-  whyGivenUp: (resource, _options, api, sent) => whyHaGaveUp(resource, resource.haState, api, sent),
-  isSo: (resource, _options, api, sent) =>
+  successMessage: () => haStepMessages.added(),
+  noOpMessage: () => haStepMessages.alreadyManaged(),
+  isRecorded: ({ entry }) => entry !== null,
+  findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
+  isInDesiredState: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isInRequestedState(resource, api),
   blocker: ({ isTemplate, vmid }) =>
     isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
   async call({ sid, vmid }, { state, ...settings }, { api }) {
     // Default to the current power state, because HA would otherwise start or stop the guest.
-    const runs = state === undefined && (await readOperatedGuest(api, vmid))?.status !== 'stopped';
+    const isRunning = state === undefined && (await readGuestSubject(api, vmid))?.status !== 'stopped';
     return {
       path: '/cluster/ha/resources',
-      params: { sid, state: state ?? (runs ? 'started' : 'stopped'), ...settingsParams(settings) },
+      params: { sid, state: state ?? (isRunning ? 'started' : 'stopped'), ...settingsParams(settings) },
     };
   },
 };
 
-export const removeFromHa: Operation<OperatedResource, HaResourceOperationOptions<'remove_from_ha'>> = {
+export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptions<'remove_from_ha'>> = {
   ...resourceOperation,
-  done: () => haStepMessages.removed(),
-  already: () => haStepMessages.notManaged(),
-  isNoted: ({ entry }) => entry === null,
+  successMessage: () => haStepMessages.removed(),
+  noOpMessage: () => haStepMessages.notManaged(),
+  isRecorded: ({ entry }) => entry === null,
   succeedsWhenGone: true,
   // While HA is disarmed, the resource's status row is not removed.
-  isSo: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
-  isSettled: hasNodeLetGo,
+  isInDesiredState: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
+  isSettled: hasLrmReleased,
   blocker: () => null,
-  call: ({ sid }) => ({ removes: `/cluster/ha/resources/${sid}` }),
+  call: ({ sid }) => ({ deletePath: `/cluster/ha/resources/${sid}` }),
 };
 
-export const setHaState: Operation<OperatedResource, HaResourceOperationOptions<'set_ha_state'>> = {
+export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions<'set_ha_state'>> = {
   ...resourceOperation,
-  done: ({ state }) => haStepMessages.stateSet({ state }),
-  already: ({ state }) => haStepMessages.stateAlreadySet({ state }),
-  isNoted: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
-  whyGivenUp: (resource, { state }, api, sent) =>
+  successMessage: ({ state }) => haStepMessages.stateSet({ state }),
+  noOpMessage: ({ state }) => haStepMessages.stateAlreadySet({ state }),
+  isRecorded: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
+  findFailure: (resource, { state }, api, sent) =>
     // The error state that disabling clears persists until the manager's next round.
-    state === 'disabled' ? null : whyHaGaveUp(resource, resource.haState, api, sent),
-  isSettled: (resource, first, { state }) => state !== 'ignored' || hasNodeLetGo(resource, first),
-  isSo: (resource, { state }, api) =>
+    state === 'disabled' ? null : findHaFailure(resource, resource.haState, api, sent),
+  isSettled: (resource, first, { state }) => state !== 'ignored' || hasLrmReleased(resource, first),
+  isInDesiredState: (resource, { state }, api) =>
     resource.entry !== null && requestedStateOf(resource.entry) === state && isInRequestedState(resource, api),
   blocker: (resource, { state }) =>
     notManaged(resource) ??
@@ -126,31 +126,31 @@ export const setHaState: Operation<OperatedResource, HaResourceOperationOptions<
 };
 
 /** Returns a setting, or its default when unset. An unreadable setting is `null` and matches nothing. */
-function setTo<T>(value: T | null | undefined, byDefault: T): T | null {
-  return value === undefined ? byDefault : value;
+function withDefault<T>(value: T | null | undefined, defaultValue: T): T | null {
+  return value === undefined ? defaultValue : value;
 }
 
 function hasSettings(
-  { entry }: OperatedResource,
+  { entry }: HaResourceSubject,
   { max_restart, max_relocate, group, failback, comment }: Settings,
   sent: SentOperation | null,
 ): boolean {
   return (
     entry !== null &&
-    (max_restart === undefined || setTo(entry.max_restart, 1) === max_restart) &&
-    (max_relocate === undefined || setTo(entry.max_relocate, 1) === max_relocate) &&
+    (max_restart === undefined || withDefault(entry.max_restart, 1) === max_restart) &&
+    (max_relocate === undefined || withDefault(entry.max_relocate, 1) === max_relocate) &&
     (group === undefined || (entry.group ?? '') === group) &&
-    (failback === undefined || setTo(entry.failback, true) === failback) &&
+    (failback === undefined || withDefault(entry.failback, true) === failback) &&
     (comment === undefined || hasComment(entry.comment, comment, sent))
   );
 }
 
-export const changeHaResource: Operation<OperatedResource, Settings> = keepingSecrets({
+export const changeHaResource: Operation<HaResourceSubject, Settings> = preservingSecrets({
   ...resourceOperation,
-  done: () => haStepMessages.settingsChanged(),
-  already: () => haStepMessages.settingsUnchanged(),
-  isNoted: hasSettings,
-  isSo: (resource, options, _api, sent) => hasSettings(resource, options, sent),
+  successMessage: () => haStepMessages.settingsChanged(),
+  noOpMessage: () => haStepMessages.settingsUnchanged(),
+  isRecorded: hasSettings,
+  isInDesiredState: (resource, options, _api, sent) => hasSettings(resource, options, sent),
   blocker: notManaged,
   call({ sid, entry }, options) {
     const emptied = (['group', 'comment'] as const).filter(
@@ -169,20 +169,20 @@ export const changeHaResource: Operation<OperatedResource, Settings> = keepingSe
 
 function moveByHa(
   command: 'migrate' | 'relocate',
-): Operation<OperatedResource, HaResourceOperationOptions<'migrate_with_ha'>> {
+): Operation<HaResourceSubject, HaResourceOperationOptions<'migrate_with_ha'>> {
   return {
     ...resourceOperation,
-    done: ({ target }) => guestOperationMessages.migrated({ target }),
-    already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
+    successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
+    noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
     // A second relocation would restart the guest again.
     isIdempotent: command === 'migrate',
-    whyGivenUp: (resource, { target }, api, sent) =>
-      whyMoveFailed(resource, resource.haState, target, api, sent),
-    wayOut: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
-    async isSo({ node, haState, vmid }, { target }, api, sent) {
+    findFailure: (resource, { target }, api, sent) =>
+      findMoveFailure(resource, resource.haState, target, api, sent),
+    recoveryHint: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
+    async isInDesiredState({ node, haState, vmid }, { target }, api, sent) {
       if (node !== target || isHaWorking(haState)) return false;
       if (sent === null) return true;
-      const guest = await readOperatedGuest(api, vmid);
+      const guest = await readGuestSubject(api, vmid);
       return (
         guest?.node === target && haState !== 'error' && (haState !== 'started' || guest.status !== 'stopped')
       );
@@ -198,7 +198,7 @@ function moveByHa(
           code: 'ha_busy',
           message: haStepMessages.busy({ vmid, state: String(haState) }),
         };
-      const guest = await readOperatedGuest(api, vmid);
+      const guest = await readGuestSubject(api, vmid);
       return guest === null
         ? { code: 'guest_gone', message: haStepMessages.guestGone({ vmid }) }
         : migrate.blocker(guest, options, api);

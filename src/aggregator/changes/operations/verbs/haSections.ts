@@ -7,10 +7,10 @@ import {
 } from '../../../../pve/haConfig.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import { haStepMessages } from '../haStepMessages.ts';
-import { haGroups, haRules, type OperatedSection } from '../operatedHaSection.ts';
+import { haGroups, haRules, type HaSectionSubject } from '../operatedHaSection.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
 import type { StepBlocker } from '../verb.ts';
-import { keepingSecrets } from './keepSecrets.ts';
+import { preservingSecrets } from './keepSecrets.ts';
 import { type SectionOperations, sectionOperations } from './sectionVerbs.ts';
 
 /** The operations on HA groups and rules. */
@@ -34,7 +34,7 @@ function sameNodes(text: string | null, nodes: Nodes): boolean {
 }
 
 /** Converts flags and texts to Proxmox parameters. Those that were set and no longer are go into `delete`. */
-function switchParams(
+function optionalParams(
   desired: Readonly<Record<string, boolean | string | undefined>>,
   entry: Readonly<Record<string, unknown>> | null,
 ): PveParams {
@@ -53,15 +53,15 @@ function switchParams(
 }
 
 /** Returns a blocker for the first node or HA resource that does not exist. */
-function strangers(
-  { facts }: OperatedSection<unknown>,
+function unknownReferenceBlocker(
+  { facts }: HaSectionSubject<unknown>,
   nodes: Nodes,
   resources: readonly string[] = [],
 ): StepBlocker | null {
   const node = nodes.find(({ name }) => !facts.nodes.some((known) => known.name === name));
   if (node !== undefined)
     return { code: 'node_unknown', message: operationStepMessages.noSuchNode({ node: node.name }) };
-  const sid = resources.find((one) => facts.ha.resources?.some((known) => known.sid === one) === false);
+  const sid = resources.find((candidate) => facts.ha.resources?.some((known) => known.sid === candidate) === false);
   return sid === undefined
     ? null
     : { code: 'not_ha_managed', message: haStepMessages.resourceNotManaged({ sid }) };
@@ -69,17 +69,17 @@ function strangers(
 
 const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations({
   sectionType: 'group',
-  on: haGroups,
+  subjectKind: haGroups,
   path: '/cluster/ha/groups',
-  notOffered: haStepMessages.groupsUnsupported(),
+  unsupported: haStepMessages.groupsUnsupported(),
   isSame: (entry, { nodes, restricted = false, nofailback = false }) =>
     sameNodes(entry.nodes, nodes) && entry.restricted === restricted && entry.nofailback === nofailback,
   params: ({ nodes, restricted, nofailback, comment }, entry) => ({
     nodes: nodesText(nodes),
-    ...switchParams({ restricted, nofailback, comment: comment?.trim() }, entry),
+    ...optionalParams({ restricted, nofailback, comment: comment?.trim() }, entry),
   }),
-  misfit: (group, { nodes }) => strangers(group, nodes),
-  keeps({ facts, name }) {
+  optionsBlocker: (group, { nodes }) => unknownReferenceBlocker(group, nodes),
+  deletionBlocker({ facts, name }) {
     const members = (facts.ha.resources ?? []).filter(({ group }) => group === name);
     const [first] = members;
     return first === undefined
@@ -96,9 +96,9 @@ const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations(
 
 const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
   sectionType: 'rule',
-  on: haRules,
+  subjectKind: haRules,
   path: '/cluster/ha/rules',
-  notOffered: haStepMessages.rulesUnsupported(),
+  unsupported: haStepMessages.rulesUnsupported(),
   isSame: (entry, options) =>
     entry.type === options.type &&
     splitList(entry.resources).sort().join() === [...options.resources].sort().join() &&
@@ -115,20 +115,20 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
       ...(options.type === 'node-affinity'
         ? {
             nodes: nodesText(options.nodes),
-            ...switchParams({ strict: options.strict, disable, comment }, entry),
+            ...optionalParams({ strict: options.strict, disable, comment }, entry),
           }
-        : { affinity: options.affinity, ...switchParams({ disable, comment }, entry) }),
+        : { affinity: options.affinity, ...optionalParams({ disable, comment }, entry) }),
     };
   },
-  misfit: (rule, options) =>
+  optionsBlocker: (rule, options) =>
     rule.entry === null || rule.entry.type === options.type
-      ? strangers(rule, options.type === 'node-affinity' ? options.nodes : [], options.resources)
+      ? unknownReferenceBlocker(rule, options.type === 'node-affinity' ? options.nodes : [], options.resources)
       : {
           code: 'other_type',
           message: haStepMessages.ruleTypeFixed({ name: rule.name, type: String(rule.entry.type) }),
         },
-  keeps: () => null,
+  deletionBlocker: () => null,
 });
 
-export const groupOperations: typeof groups = { ...groups, change: keepingSecrets(groups.change) };
-export const ruleOperations: typeof rules = { ...rules, change: keepingSecrets(rules.change) };
+export const groupOperations: typeof groups = { ...groups, change: preservingSecrets(groups.change) };
+export const ruleOperations: typeof rules = { ...rules, change: preservingSecrets(rules.change) };

@@ -1,40 +1,40 @@
 import type { HaStackOperationOptions } from '../../../../contract/operate/haVerbs.ts';
 import { haStepMessages } from '../haStepMessages.ts';
-import { haStacks, type OperatedHaStack } from '../operatedHaStack.ts';
+import { haStacks, type HaStackSubject } from '../operatedHaStack.ts';
 import type { Operation, StepBlocker } from '../verb.ts';
 
 /** The operations that arm and disarm HA. */
 
-const notOffered: StepBlocker = {
+const unsupported: StepBlocker = {
   code: 'not_offered',
   message: haStepMessages.disarmUnsupported(),
 };
 
-export const armHa: Operation<OperatedHaStack, HaStackOperationOptions<'arm_ha'>> = {
-  on: haStacks,
-  done: () => haStepMessages.armed(),
-  already: () => haStepMessages.alreadyArmed(),
+export const armHa: Operation<HaStackSubject, HaStackOperationOptions<'arm_ha'>> = {
+  subjectKind: haStacks,
+  successMessage: () => haStepMessages.armed(),
+  noOpMessage: () => haStepMessages.alreadyArmed(),
   taskTypes: [],
-  isSo: ({ arming }) => arming === 'armed' || arming === 'standby',
-  blocker: (stack) => (stack.arming === null ? notOffered : null),
+  isInDesiredState: ({ armedState }) => armedState === 'armed' || armedState === 'standby',
+  blocker: (stack) => (stack.armedState === null ? unsupported : null),
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
-export const disarmHa: Operation<OperatedHaStack, HaStackOperationOptions<'disarm_ha'>> = {
-  on: haStacks,
-  done: ({ mode }) => haStepMessages.disarmed({ mode }),
-  already: ({ mode }) => haStepMessages.alreadyDisarmed({ mode }),
+export const disarmHa: Operation<HaStackSubject, HaStackOperationOptions<'disarm_ha'>> = {
+  subjectKind: haStacks,
+  successMessage: ({ mode }) => haStepMessages.disarmed({ mode }),
+  noOpMessage: ({ mode }) => haStepMessages.alreadyDisarmed({ mode }),
   taskTypes: [],
   // Disarming waits for migrations and recoveries to finish.
-  progress: ({ arming }) => (arming === 'disarming' ? { taskTypes: [] } : null),
-  isSo: ({ arming, disarmMode }, { mode }) => arming === 'disarmed' && disarmMode === mode,
+  progress: ({ armedState }) => (armedState === 'disarming' ? { taskTypes: [] } : null),
+  isInDesiredState: ({ armedState, disarmMode }, { mode }) => armedState === 'disarmed' && disarmMode === mode,
   blocker(stack, { mode }) {
-    const { arming, disarmMode } = stack;
-    if (arming === null) return notOffered;
+    const { armedState, disarmMode } = stack;
+    if (armedState === null) return unsupported;
     return disarmMode !== null && disarmMode !== mode
       ? {
           code: 'ha_disarmed',
-          message: haStepMessages.disarmedInOtherMode({ state: arming, mode: disarmMode }),
+          message: haStepMessages.disarmedInOtherMode({ state: armedState, mode: disarmMode }),
         }
       : null;
   },

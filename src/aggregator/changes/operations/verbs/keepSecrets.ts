@@ -9,21 +9,21 @@ type Commented = Subject & { readonly entry: { readonly comment: string | null }
  * so the operation gets the comment with its secrets restored. It is blocked if a placeholder would overwrite a
  * secret.
  */
-export function keepingSecrets<
-  Of extends Commented,
+export function preservingSecrets<
+  Target extends Commented,
   Options extends { readonly comment?: string | undefined },
->(operation: Operation<Of, Options>): Operation<Of, Options> {
-  const commentOf = ({ entry }: Of, { comment }: Options): string | null | undefined =>
+>(operation: Operation<Target, Options>): Operation<Target, Options> {
+  const commentOf = ({ entry }: Target, { comment }: Options): string | null | undefined =>
     comment === undefined ? undefined : restoreRedacted(comment, entry?.comment);
-  const restored = (subject: Of, options: Options): Options => ({
+  const restored = (subject: Target, options: Options): Options => ({
     ...options,
     comment: commentOf(subject, options) ?? options.comment,
   });
   return {
     ...operation,
-    isSo: (subject, options, ...rest) => operation.isSo(subject, restored(subject, options), ...rest),
-    isNoted: (subject, options, ...rest) =>
-      operation.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
+    isInDesiredState: (subject, options, ...rest) => operation.isInDesiredState(subject, restored(subject, options), ...rest),
+    isRecorded: (subject, options, ...rest) =>
+      operation.isRecorded?.(subject, restored(subject, options), ...rest) ?? null,
     blocker: async (subject, options, ...rest) =>
       (await operation.blocker(subject, options, ...rest)) ??
       (commentOf(subject, options) === null ? redactedTextRejection : null),

@@ -1,34 +1,34 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
-import { guestOperation, leftLocked, misfit } from '../guestVerb.ts';
+import { guestOperation, lockRecoveryHint, applicabilityBlocker } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState } from '../haProgress.ts';
 import { migrationCheckMessages } from '../migrationCheckMessages.ts';
 import { readMigration } from '../migrationTargets.ts';
-import { afterFailedMove, isLeftOff, whyMoveFailed } from '../moveResult.ts';
+import { moveRecoveryHint, isLeftStopped, findMoveFailure } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
 export const migrate = guestOperation(declared, {
   isIdempotent: true,
-  afterCancel: migrationCheckMessages.canceled(),
+  cancelHint: migrationCheckMessages.canceled(),
 
-  async isSo(guest, { target }, api, sent) {
+  async isInDesiredState(guest, { target }, api, sent) {
     if (guest.node !== target || guest.lock === 'migrate') return false;
     const haState = await readHaState(guest, api);
     if (sent === null) return haState !== 'migrate' && haState !== 'relocate';
-    return !isLeftOff(guest, sent) && !isHaWorking(haState) && haState !== 'error';
+    return !isLeftStopped(guest, sent) && !isHaWorking(haState) && haState !== 'error';
   },
 
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
 
-  async whyGivenUp(guest, { target }, api, sent) {
-    const givenUp = await whyMoveFailed(guest, await readHaState(guest, api), target, api, sent);
+  async findFailure(guest, { target }, api, sent) {
+    const failure = await findMoveFailure(guest, await readHaState(guest, api), target, api, sent);
     // Clients of the published routes follow a migration by the id of its first task.
-    return givenUp === null ? null : { ...givenUp, upid: null };
+    return failure === null ? null : { ...failure, upid: null };
   },
 
-  wayOut: (guest, _options, sent) => leftLocked(declared, guest) ?? afterFailedMove(guest, sent),
+  recoveryHint: (guest, _options, sent) => lockRecoveryHint(declared, guest) ?? moveRecoveryHint(guest, sent),
 
   async blocker(guest, { target }, api) {
     const { vmid, lock } = guest;
@@ -37,8 +37,8 @@ export const migrate = guestOperation(declared, {
     const haState = await readHaState(guest, api);
     if (haState === 'migrate' || haState === 'relocate')
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
-    const unfit = misfit(declared, guest);
-    if (unfit !== null) return unfit;
+    const inapplicable = applicabilityBlocker(declared, guest);
+    if (inapplicable !== null) return inapplicable;
     const { blocker, targets } = await readMigration(api, guest, { target });
     if (blocker !== null) return blocker;
     const to = targets.find(({ node }) => node === target);
@@ -52,7 +52,7 @@ export const migrate = guestOperation(declared, {
     };
   },
 
-  more: async (guest, { target }, { api }) =>
+  extraParams: async (guest, { target }, { api }) =>
     guest.kind === 'qemu' &&
     guest.status !== 'stopped' &&
     (await readMigration(api, guest, { target })).hasLocalDisks
@@ -62,7 +62,7 @@ export const migrate = guestOperation(declared, {
   choices: {
     async target(guest, { api }) {
       const { blocker, targets, hasLocalDisks } = await readMigration(api, guest);
-      const how = [
+      const details = [
         ...(guest.kind === 'qemu' && guest.status !== 'stopped'
           ? [migrationCheckMessages.liveMigration()]
           : []),
@@ -77,11 +77,11 @@ export const migrate = guestOperation(declared, {
               Number(a.blocker !== null) - Number(b.blocker !== null) ||
               (b.memoryFreeAfterBytes ?? -1) - (a.memoryFreeAfterBytes ?? -1),
           )
-          .map(({ node, blocker: against, memoryFreeAfterBytes: free, caution }) => ({
+          .map(({ node, blocker: targetBlocker, memoryFreeAfterBytes: free, warning }) => ({
             value: node,
-            detail: [formatFreeMemory(free), ...how, ...(caution === null ? [] : [caution])].join(' · '),
-            is_doubtful: (free !== null && free < 0) || caution !== null,
-            obstacle: against,
+            detail: [formatFreeMemory(free), ...details, ...(warning === null ? [] : [warning])].join(' · '),
+            is_doubtful: (free !== null && free < 0) || warning !== null,
+            obstacle: targetBlocker,
           })),
       };
     },

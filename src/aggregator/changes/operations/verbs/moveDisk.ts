@@ -9,8 +9,8 @@ import { type ClusterApi, guestPath } from '../../intentCluster.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestOperation, misfit } from '../guestVerb.ts';
-import type { OperatedGuest } from '../operatedGuest.ts';
+import { guestOperation, applicabilityBlocker } from '../guestVerb.ts';
+import type { GuestSubject } from '../operatedGuest.ts';
 import { listStorages } from '../storageChoices.ts';
 import type { StepBlocker } from '../verb.ts';
 
@@ -28,13 +28,13 @@ interface Disk {
 
 async function readConfig(
   api: ClusterApi,
-  { node, kind, vmid }: OperatedGuest,
+  { node, kind, vmid }: GuestSubject,
   query: string,
 ): Promise<unknown> {
   return api.get(`${guestPath(node, kind, vmid)}/config?${query}`);
 }
 
-async function readDisks(api: ClusterApi, guest: OperatedGuest): Promise<readonly Disk[]> {
+async function readDisks(api: ClusterApi, guest: GuestSubject): Promise<readonly Disk[]> {
   const config = await readConfig(api, guest, 'current=1');
   const volumes = volumesOf(config);
   const lines = new Map(Object.entries(config ?? {}).map(([key, value]) => [key, String(value)]));
@@ -56,17 +56,17 @@ function volumesOf(config: unknown): ReadonlyMap<string, string> {
 }
 
 /** Maps each volume that a snapshot uses to the name of that snapshot. */
-async function readUses(api: ClusterApi, guest: OperatedGuest): Promise<ReadonlyMap<string, string>> {
-  const uses = new Map<string, string>();
+async function readSnapshotVolumes(api: ClusterApi, guest: GuestSubject): Promise<ReadonlyMap<string, string>> {
+  const snapshotByVolume = new Map<string, string>();
   for (const { name } of await readSnapshots(api, guest)) {
     const config = await readConfig(api, guest, `snapshot=${encodeURIComponent(name)}`);
-    for (const volume of volumesOf(config).values()) uses.set(volume, name);
+    for (const volume of volumesOf(config).values()) snapshotByVolume.set(volume, name);
   }
-  return uses;
+  return snapshotByVolume;
 }
 
 /** Proxmox can only move the volumes of a stopped container. */
-function inUse({ kind, status, vmid }: OperatedGuest): StepBlocker | null {
+function runningContainerBlocker({ kind, status, vmid }: GuestSubject): StepBlocker | null {
   return kind === 'lxc' && status !== 'stopped'
     ? {
         code: 'guest_running',
@@ -78,7 +78,7 @@ function inUse({ kind, status, vmid }: OperatedGuest): StepBlocker | null {
     : null;
 }
 
-function listTargets(api: ClusterApi, { node, kind }: OperatedGuest, disk?: Disk): Promise<OptionChoices> {
+function listTargets(api: ClusterApi, { node, kind }: GuestSubject, disk?: Disk): Promise<OptionChoices> {
   return listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images', disk?.sizeBytes);
 }
 
@@ -88,19 +88,19 @@ function isShared({ volume, isMarkedShared }: Disk, vmid: number): boolean {
   return isMarkedShared || (owner !== undefined && Number(owner) !== vmid);
 }
 
-const configReadsAtOnce = 8;
+const maxConcurrentReads = 8;
 
 /** Whether another guest has the volume attached. Guests that cannot be read do not count. */
 async function isAttachedElsewhere(
   api: ClusterApi,
-  { vmid, node }: OperatedGuest,
+  { vmid, node }: GuestSubject,
   disk: Disk,
 ): Promise<boolean> {
   const { guests, storages, nodes } = await new ClusterProbe(api).facts();
   const isOnSharedStorage = storages.some(({ storage, shared }) => storage === disk.storage && shared);
   const reachable = new Set(nodes.flatMap(({ name, online }) => (online === false ? [] : [name])));
   let isAttached = false;
-  await forEachBounded(guests.values(), configReadsAtOnce, async (other) => {
+  await forEachBounded(guests.values(), maxConcurrentReads, async (other) => {
     if (other.vmid === vmid || other.node === null || !reachable.has(other.node)) return;
     if (isAttached || (!isOnSharedStorage && other.node !== node)) return;
     const config = await api.get(`${guestPath(other.node, other.kind, other.vmid)}/config`).catch(() => null);
@@ -111,16 +111,16 @@ async function isAttachedElsewhere(
 
 export const moveDisk = guestOperation(declared, {
   isIdempotent: true,
-  afterCancel: guestStepMessages.diskMoveCanceled(),
+  cancelHint: guestStepMessages.diskMoveCanceled(),
 
-  isSo: async (guest, { disk, storage }, api) =>
+  isInDesiredState: async (guest, { disk, storage }, api) =>
     guest.lock === null &&
-    (await readDisks(api, guest)).some((one) => one.key === disk && one.storage === storage),
+    (await readDisks(api, guest)).some((candidate) => candidate.key === disk && candidate.storage === storage),
 
   async blocker(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
-    const first = misfit(declared, guest) ?? inUse(guest);
+    const first = applicabilityBlocker(declared, guest) ?? runningContainerBlocker(guest);
     if (first !== null) return first;
-    const disk = (await readDisks(api, guest)).find((one) => one.key === key);
+    const disk = (await readDisks(api, guest)).find((candidate) => candidate.key === key);
     if (disk === undefined)
       return {
         code: 'disk_unknown',
@@ -131,7 +131,7 @@ export const moveDisk = guestOperation(declared, {
         code: 'disk_shared',
         message: guestStepMessages.diskShared({ disk: key, vmid: guest.vmid }),
       };
-    const snapshot = keepsOriginal === true ? undefined : (await readUses(api, guest)).get(disk.volume);
+    const snapshot = keepsOriginal === true ? undefined : (await readSnapshotVolumes(api, guest)).get(disk.volume);
     if (snapshot !== undefined)
       return {
         code: 'disk_in_snapshot',
@@ -148,8 +148,8 @@ export const moveDisk = guestOperation(declared, {
 
   choices: {
     async disk(guest, { api }) {
-      const blocker = inUse(guest)?.message ?? null;
-      const [disks, uses] = await Promise.all([readDisks(api, guest), readUses(api, guest)]);
+      const blocker = runningContainerBlocker(guest)?.message ?? null;
+      const [disks, snapshotByVolume] = await Promise.all([readDisks(api, guest), readSnapshotVolumes(api, guest)]);
       return {
         obstacle: blocker ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
         choices: disks.map(({ key, sizeBytes, storage, volume }) => ({
@@ -159,8 +159,8 @@ export const moveDisk = guestOperation(declared, {
               ? guestStepMessages.diskOnHost({ size: formatBytes(sizeBytes) })
               : guestStepMessages.diskOnStorage({ size: formatBytes(sizeBytes), storage }),
           is_doubtful: false,
-          obstacle: uses.has(volume)
-            ? guestStepMessages.diskChoiceInSnapshot({ snapshot: uses.get(volume) ?? '' })
+          obstacle: snapshotByVolume.has(volume)
+            ? guestStepMessages.diskChoiceInSnapshot({ snapshot: snapshotByVolume.get(volume) ?? '' })
             : null,
         })),
       };

@@ -9,16 +9,16 @@ import { readGuestConfig } from '../../probe/clusterProbe.ts';
 import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestOperation, misfit } from '../guestVerb.ts';
-import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
-import type { OperatedGuest } from '../operatedGuest.ts';
+import { guestOperation, applicabilityBlocker } from '../guestVerb.ts';
+import { haProgress, isHaWorking, readHaState, findHaFailure } from '../haProgress.ts';
+import type { GuestSubject } from '../operatedGuest.ts';
 import { requestedStateOf } from '../operatedResource.ts';
 import type { SentOperation, Operation } from '../verb.ts';
 
 /** The operations that change the power state of a guest, including guests managed by HA. */
 
-const runs = ({ status }: OperatedGuest): boolean => status === 'running';
-const isOff = ({ status }: OperatedGuest): boolean => status === 'stopped';
+const isRunning = ({ status }: GuestSubject): boolean => status === 'running';
+const isStopped = ({ status }: GuestSubject): boolean => status === 'stopped';
 
 /** HA reads a stop request in its next round; two rounds are allowed for. */
 const haCommandDelayS = 20;
@@ -26,16 +26,16 @@ const haCommandDelayS = 20;
 /** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
 const haShutdownTimeoutS = 180;
 
-async function hasRunningTask(guest: OperatedGuest, api: ClusterApi, ...types: string[]): Promise<boolean> {
+async function hasRunningTask(guest: GuestSubject, api: ClusterApi, ...types: string[]): Promise<boolean> {
   return (await listRunningTasks(api, { ...guest, types })).length > 0;
 }
 
-function isShuttingDown(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+function isShuttingDown(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   return hasRunningTask(guest, api, 'qmshutdown', 'vzshutdown');
 }
 
 /** Whether HA is going to stop the guest: by its requested state, or by a request that the manager has not read yet. */
-async function isToBeStopped(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+async function isStopRequested(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   if (guest.isManaged !== true) return false;
   const path = `/cluster/ha/resources/${haSid(guest.kind, guest.vmid)}`;
   const { rows } = parsePveRows(pveHaResource, [await api.get(path)]);
@@ -43,7 +43,7 @@ async function isToBeStopped(guest: OperatedGuest, api: ClusterApi): Promise<boo
 }
 
 /** Whether a stop request for the running guest is so recent that HA may not have read it. */
-async function hasQueuedStop(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   if (guest.isManaged !== true) return false;
   const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
   if (request?.startS == null) return false;
@@ -55,39 +55,39 @@ async function hasQueuedStop(guest: OperatedGuest, api: ClusterApi): Promise<boo
 const throughHa = {
   isIdempotent: true,
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
-  whyGivenUp: async (guest, _options, api, sent) =>
-    whyHaGaveUp(guest, await readHaState(guest, api), api, sent),
-} as const satisfies Partial<Operation<OperatedGuest, unknown>>;
+  findFailure: async (guest, _options, api, sent) =>
+    findHaFailure(guest, await readHaState(guest, api), api, sent),
+} as const satisfies Partial<Operation<GuestSubject, unknown>>;
 
 async function hasHaFinished(
-  guest: OperatedGuest,
+  guest: GuestSubject,
   api: ClusterApi,
   sent: SentOperation | null,
 ): Promise<boolean> {
   if (sent === null) return true;
   const state = await readHaState(guest, api);
-  return !isHaWorking(state) && state !== 'error' && state !== (runs(guest) ? 'stopped' : 'started');
+  return !isHaWorking(state) && state !== 'error' && state !== (isRunning(guest) ? 'stopped' : 'started');
 }
 
 /** An HA guest that is off while HA is starting it would be running again in a moment. */
-async function staysOff(guest: OperatedGuest, api: ClusterApi, sent: SentOperation | null): Promise<boolean> {
-  if (!isOff(guest)) return false;
+async function staysStopped(guest: GuestSubject, api: ClusterApi, sent: SentOperation | null): Promise<boolean> {
+  if (!isStopped(guest)) return false;
   if (sent !== null) return hasHaFinished(guest, api, sent);
   return !/^(?:request_start|starting|started)/.test((await readHaState(guest, api)) ?? '');
 }
 
 export const start = guestOperation(declared.start, {
   ...throughHa,
-  isSo: async (guest, _options, api, sent) =>
-    runs(guest) &&
+  isInDesiredState: async (guest, _options, api, sent) =>
+    isRunning(guest) &&
     !(await isShuttingDown(guest, api)) &&
-    !(await isToBeStopped(guest, api)) &&
+    !(await isStopRequested(guest, api)) &&
     !(sent === null && (await hasQueuedStop(guest, api))) &&
     hasHaFinished(guest, api, sent),
   async blocker(guest, _options, api) {
     // HA starts it again on request, but a stop that it has not read yet would override that request.
-    if (runs(guest))
-      return (await isToBeStopped(guest, api))
+    if (isRunning(guest))
+      return (await isStopRequested(guest, api))
         ? null
         : {
             code: 'guest_stopping',
@@ -95,13 +95,13 @@ export const start = guestOperation(declared.start, {
           };
     return guest.status === 'paused'
       ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ vmid: guest.vmid }) }
-      : misfit(declared.start, guest);
+      : applicabilityBlocker(declared.start, guest);
   },
 });
 
 export const shutdown = guestOperation(declared.shutdown, {
   ...throughHa,
-  isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
+  isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
   blocker(guest) {
     if (guest.status === 'paused')
@@ -109,10 +109,10 @@ export const shutdown = guestOperation(declared.shutdown, {
         code: 'guest_paused',
         message: guestStepMessages.pausedCannotShutDown({ vmid: guest.vmid }),
       };
-    return isOff(guest) ? null : misfit(declared.shutdown, guest);
+    return isStopped(guest) ? null : applicabilityBlocker(declared.shutdown, guest);
   },
   // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
-  async more({ isManaged, node, kind, vmid }, _options, { api }) {
+  async extraParams({ isManaged, node, kind, vmid }, _options, { api }) {
     if (isManaged !== true) return {};
     const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
     return {
@@ -123,29 +123,29 @@ export const shutdown = guestOperation(declared.shutdown, {
 
 export const stop = guestOperation(declared.stop, {
   ...throughHa,
-  isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
-  blocker: (guest) => (isOff(guest) ? null : misfit(declared.stop, guest)),
+  isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
+  blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declared.stop, guest)),
   // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
-  more: async (guest, _options, { api }) =>
+  extraParams: async (guest, _options, { api }) =>
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
 
 export const reboot = guestOperation(declared.reboot, {
-  wayOut: (guest) => (isOff(guest) ? guestStepMessages.startAfterFailedReboot() : null),
-  isSo: (guest, _options, _api, sent) =>
-    sent !== null && runs(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
+  recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
+  isInDesiredState: (guest, _options, _api, sent) =>
+    sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
   progress: throughHa.progress,
   // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
-  async whyGivenUp(guest, _options, api, sent) {
+  async findFailure(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
-    if (haState !== null) return whyHaGaveUp(guest, haState, api, sent);
-    return isOff(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
+    if (haState !== null) return findHaFailure(guest, haState, api, sent);
+    return isStopped(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
   },
 });
 
 export const suspend = guestOperation(declared.suspend, {
   isIdempotent: true,
-  isSo: ({ status }) => status === 'paused',
+  isInDesiredState: ({ status }) => status === 'paused',
 });
 
-export const resume = guestOperation(declared.resume, { isIdempotent: true, isSo: runs });
+export const resume = guestOperation(declared.resume, { isIdempotent: true, isInDesiredState: isRunning });

@@ -4,13 +4,13 @@ import { pendingSettings } from '../../../model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestOperation } from '../guestVerb.ts';
-import type { OperatedGuest } from '../operatedGuest.ts';
+import type { GuestSubject } from '../operatedGuest.ts';
 import type { SentOperation } from '../verb.ts';
 
 /** The operation that discards pending configuration changes. */
 
 /** Returns whether the guest has started since the call, which would have applied its pending changes instead. */
-function hasStarted({ status, uptimeS }: OperatedGuest, sent: SentOperation | null): boolean {
+function hasStarted({ status, uptimeS }: GuestSubject, sent: SentOperation | null): boolean {
   return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.sinceS - 1;
 }
 
@@ -26,20 +26,20 @@ function revertDetail(key: string, current: string | null, pending: string | nul
     : guestStepMessages.revertChange({ current, pending });
 }
 export const revert = guestOperation(declared, {
-  async isSo(guest, { settings }, api, sent) {
+  async isInDesiredState(guest, { settings }, api, sent) {
     const waiting = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
     return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sent);
   },
   // A revert takes effect immediately, so a change that is still pending proves that the call was not accepted.
-  isNoted: (guest, _options, sent) => (hasStarted(guest, sent) ? null : false),
+  isRecorded: (guest, _options, sent) => (hasStarted(guest, sent) ? null : false),
   choices: {
     async settings({ node, kind, vmid }, { api }) {
       const pending = pendingSettings(await readGuestState(api, node, kind, vmid));
       return {
         obstacle: pending.length === 0 ? guestStepMessages.noPendingChanges() : null,
-        choices: pending.map(({ key, now, next }) => ({
+        choices: pending.map(({ key, now: current, next }) => ({
           value: key,
-          detail: revertDetail(key, now, next),
+          detail: revertDetail(key, current, next),
           is_doubtful: false,
           obstacle: null,
         })),

@@ -1,9 +1,9 @@
 import { formatAge } from '../../../../base/format.ts';
 import * as declared from '../../../../contract/operate/guest/snapshots.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
-import { canDo } from '../../probe/guestState.ts';
+import { supportsFeature } from '../../probe/guestState.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
-import { guestOperation, misfit } from '../guestVerb.ts';
+import { guestOperation, applicabilityBlocker } from '../guestVerb.ts';
 
 /** The operations that create and delete snapshots. */
 
@@ -11,14 +11,14 @@ const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump
 
 export const snapshot = guestOperation(declared.snapshot, {
   // Before the call, a snapshot with this name is a conflict, not the result.
-  isSo: async (guest, { name }, api, sent) =>
+  isInDesiredState: async (guest, { name }, api, sent) =>
     sent !== null &&
-    (await readSnapshots(api, guest)).some((one) => one.name === name && one.snapstate === null),
+    (await readSnapshots(api, guest)).some((candidate) => candidate.name === name && candidate.snapstate === null),
 
   async blocker(guest, { name, with_memory: withMemory }, api) {
     const { vmid, kind } = guest;
-    const unfit = misfit(declared.snapshot, guest);
-    if (unfit !== null) return unfit;
+    const inapplicable = applicabilityBlocker(declared.snapshot, guest);
+    if (inapplicable !== null) return inapplicable;
     if (reservedNames[kind].test(name))
       return {
         code: 'name_reserved',
@@ -26,13 +26,13 @@ export const snapshot = guestOperation(declared.snapshot, {
       };
     if (withMemory === true && kind === 'lxc')
       return { code: 'not_for_containers', message: guestStepMessages.containerSnapshotMemory() };
-    const [taken, can] = await Promise.all([readSnapshots(api, guest), canDo(api, 'snapshot', guest)]);
-    if (taken.some((one) => one.name === name))
+    const [existing, isSupported] = await Promise.all([readSnapshots(api, guest), supportsFeature(api, 'snapshot', guest)]);
+    if (existing.some((candidate) => candidate.name === name))
       return {
         code: 'snapshot_exists',
         message: guestStepMessages.snapshotExists({ vmid, name }),
       };
-    return can === false
+    return isSupported === false
       ? {
           code: 'snapshot_not_supported',
           message: guestStepMessages.snapshotsUnsupported({ vmid }),
@@ -42,7 +42,7 @@ export const snapshot = guestOperation(declared.snapshot, {
 });
 
 export const deleteSnapshot = guestOperation(declared.deleteSnapshot, {
-  isSo: async (guest, { name }, api) => !(await readSnapshots(api, guest)).some((one) => one.name === name),
+  isInDesiredState: async (guest, { name }, api) => !(await readSnapshots(api, guest)).some((candidate) => candidate.name === name),
   choices: {
     async name(guest, { api, nowMs }) {
       const snapshots = [...(await readSnapshots(api, guest))].sort(
