@@ -37,7 +37,7 @@ function drawBanner({
   tone,
   icon,
   what,
-  timedWhat,
+  timedCondition: timedWhat,
   sinceMs,
   why,
   guests,

@@ -14,7 +14,7 @@ const heights: Readonly<Record<Tone, number>> = {
   unknown: 14,
   warn: 14,
   held: 10,
-  busy: 10,
+  pendingResources: 10,
   ok: 5,
   calm: 5,
   off: 3,

@@ -77,6 +77,6 @@ export function deadlineTimer(marks: readonly CountdownMark[], about = ''): Temp
     const mark = nextMark(marks, now);
     return mark === undefined ? '' : countdownText(mark, now);
   };
-  const due = about === '' ? null : { about, words: marks.map((mark) => mark.due) };
+  const due = about === '' ? null : { about, words: marks.map((mark) => mark.dueText) };
   return html`<ticking-text role="timer" aria-live="off" .due=${due} .read=${next}></ticking-text>`;
 }

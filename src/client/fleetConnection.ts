@@ -282,7 +282,7 @@ class StreamedConnection implements FleetConnection {
         );
       if (!isNext) this.#startOver();
       // The last cluster that the snapshot was waiting for has been removed.
-      else if (this.#wantSnapshot && this.store.isWhole) this.#completeSnapshot();
+      else if (this.#wantSnapshot && this.store.isComplete) this.#completeSnapshot();
     } else if (event.event === 'heartbeat') {
       const parsed = fleetHeartbeatSchema.safeParse(data);
       const { position } = this.store;
@@ -292,7 +292,7 @@ class StreamedConnection implements FleetConnection {
         return;
       }
       this.#isReplaying = false;
-      this.store.noteServerTime(parsed.data.serverTimeMs, nowMs);
+      this.store.updateServerTime(parsed.data.serverTimeMs, nowMs);
     }
   }
 
@@ -312,18 +312,18 @@ class StreamedConnection implements FleetConnection {
     this.#wantSnapshot = true;
     const known = { ...emptyRecords(), clusters: parsed.data.clusters };
     this.store.beginParts(parsed.data, nowMs, unreadableIds(data, null, known));
-    if (this.store.isWhole) this.#completeSnapshot();
+    if (this.store.isComplete) this.#completeSnapshot();
   }
 
   #receivePart(data: unknown): void {
     const parsed = fleetPartSchema.safeParse(data);
     const isNext = parsed.success && parsed.data.epoch === this.store.position?.epoch;
-    if (!isNext || this.store.isWhole) {
+    if (!isNext || this.store.isComplete) {
       this.#startOver();
       return;
     }
     this.store.applyPart(parsed.data, unreadableIds(data, 'records', parsed.data.records));
-    if (this.store.isWhole) this.#completeSnapshot();
+    if (this.store.isComplete) this.#completeSnapshot();
   }
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */

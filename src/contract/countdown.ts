@@ -4,7 +4,7 @@ import { countdownMessages } from './countdownMessages.ts';
 /** An expected future event that the UI counts down to. */
 export interface CountdownMark {
   /** The name of the event: "Fencing", "Earliest recovery". */
-  readonly what: string;
+  readonly event: string;
   /** Epoch milliseconds on the host's clock. */
   readonly atMs: number;
   /**
@@ -13,16 +13,16 @@ export interface CountdownMark {
    */
   readonly certainty: 'about' | 'latest' | 'exact';
   /** Shown from `atMs` until the event is observed: "Fencing is due". */
-  readonly due: string;
+  readonly dueText: string;
 }
 
 /** Formats the time left, such as "Fencing in 18s", or returns the mark's `due` text once the time has passed. */
 export function countdownText(mark: CountdownMark, nowMs: number): string {
   const leftMs = mark.atMs - nowMs;
-  if (leftMs <= 0) return mark.due;
+  if (leftMs <= 0) return mark.dueText;
   // Round up, so that the countdown never shows 0s before the event is due.
   const duration = formatDuration(Math.ceil(leftMs / 1000) * 1000);
-  return countdownMessages[mark.certainty]({ event: mark.what, duration });
+  return countdownMessages[mark.certainty]({ event: mark.event, duration });
 }
 
 /** Returns the next mark that is not due yet, or the last one if all are due. */

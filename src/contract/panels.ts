@@ -89,7 +89,7 @@ export interface Banner {
   /** Start time of the elapsed-time label. */
   readonly sinceMs: number | null;
   /** `what` with the time since `sinceMs`. Defaults to `defaultTimedText(what)`. */
-  readonly timedWhat?: TimedText;
+  readonly timedCondition?: TimedText;
   /** For an alarm: links to the affected guests, and the number of further ones. */
   readonly guests?: { readonly named: readonly ActionButton[]; readonly more: number };
 }

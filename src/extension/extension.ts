@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
-import { everyCluster } from '../domain/fleet/clusterNames.ts';
+import { allClusters } from '../domain/fleet/clusterNames.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { modelConnections } from './connections/modelConnections.ts';
@@ -89,7 +89,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
 /** Returns whether the user is currently viewing the HA status page of this cluster. */
 function isWatching(pages: ConsolePages, clusterId: string): boolean {
   const about = vscode.window.state.focused ? pages.activeAbout('proxbox.haStatus') : undefined;
-  return about === clusterId || about === everyCluster;
+  return about === clusterId || about === allClusters;
 }
 
 /** Passes the enabled connections to the model and updates the context keys. */

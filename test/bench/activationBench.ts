@@ -12,7 +12,7 @@ const rounds = 5;
 const connections = [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }];
 
 /** The time that the editor lists for an extension among the running ones. */
-async function listedMs(workbench: Workbench, extension: RegExp): Promise<number> {
+async function reportedActivationMs(workbench: Workbench, extension: RegExp): Promise<number> {
   const row = workbench.page
     .locator('.runtime-extensions-editor .extension')
     .filter({ has: workbench.page.locator('.name', { hasText: extension }) })
@@ -72,8 +72,8 @@ export async function measureActivation(): Promise<Figure[]> {
       if (round > 0) await workbench.page.reload();
       await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').waitFor({ timeout: 45_000 });
       await workbench.runCommand('Developer: Show Running Extensions');
-      listed.push(await listedMs(workbench, /^Proxbox Operator Console$/));
-      builtIn.push(await listedMs(workbench, /^Git$/));
+      listed.push(await reportedActivationMs(workbench, /^Proxbox Operator Console$/));
+      builtIn.push(await reportedActivationMs(workbench, /^Git$/));
     }
     const own = readFileSync(times, 'utf8').trim().split('\n').map(Number);
     return [

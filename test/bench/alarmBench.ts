@@ -28,7 +28,7 @@ export async function measureAlarms(): Promise<Figure[]> {
     random: Math.random,
     allowedHosts: loopbackHosts,
   });
-  const model = modelInside(aggregator.collector);
+  const model = inProcessModel(aggregator.collector);
   const known = (): string => summarizeQuorum(model, Date.now()).text.replace(/^\$\(\S+\) /, '');
   const workbench = await launchWorkbench({ viewport: { width: 1024, height: 768 } });
   try {
@@ -37,8 +37,8 @@ export async function measureAlarms(): Promise<Figure[]> {
     for (const { title, begin, headline: news, end } of incidents) {
       const isShown = async (): Promise<boolean> => news.test(await readableStatus(workbench));
       const [knownMs, shownMs] = await Promise.all([
-        momentOf(title, () => news.test(known())),
-        momentOf(title, isShown),
+        timeWhen(title, () => news.test(known())),
+        timeWhen(title, isShown),
         begin(simulator, workbench),
       ]);
       figures.push({
@@ -48,7 +48,7 @@ export async function measureAlarms(): Promise<Figure[]> {
         goal: 1_000,
       });
       await end(simulator, workbench);
-      await momentOf(`the end of "${title}"`, async () => !(await isShown()));
+      await timeWhen(`the end of "${title}"`, async () => !(await isShown()));
     }
     return figures;
   } finally {
@@ -60,7 +60,7 @@ export async function measureAlarms(): Promise<Figure[]> {
 }
 
 /** A console that gets every change in the moment it is made. */
-function modelInside(collector: FleetCollector): FleetModel {
+function inProcessModel(collector: FleetCollector): FleetModel {
   const connection = new FakeConnection();
   connection.store.applySnapshot(collector.snapshot(), Date.now());
   collector.onDidChange((delta) => connection.store.applyDelta(delta, Date.now()));
@@ -80,9 +80,9 @@ async function connect(workbench: Workbench, url: string): Promise<void> {
   await workbench.tree('Clusters').waitForRow('prod');
 }
 
-async function momentOf(what: string, isSo: () => boolean | Promise<boolean>): Promise<number> {
+async function timeWhen(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
   const untilMs = performance.now() + 120_000;
-  while (!(await isSo())) {
+  while (!(await condition())) {
     if (performance.now() > untilMs) throw new Error(`Not seen within two minutes: ${what}`);
     await pause(20);
   }

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
-import { everyCluster } from '../../src/domain/fleet/clusterNames.ts';
+import { allClusters } from '../../src/domain/fleet/clusterNames.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { searchFleet } from '../../src/ui/search/search.ts';
@@ -17,7 +17,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 
 /** A measured figure; `limit` is the most it may be. */
 export interface BenchResult {
@@ -53,10 +53,10 @@ function onePercent(round: number): Partial<FleetRecords> {
   };
 }
 
-function unfold(tree: FleetTree, id: string | null = null): number {
+function expand(tree: FleetTree, id: string | null = null): number {
   return tree.children(id).reduce((sum, child) => {
     tree.row(child);
-    return sum + 1 + unfold(tree, child);
+    return sum + 1 + expand(tree, child);
   }, 0);
 }
 
@@ -79,14 +79,14 @@ export async function measureConsole(): Promise<BenchResult[]> {
     model.setConnections([{ id: 'demo', name: 'demo', kind: 'aggregator', tls: null, connection }]);
   });
   const tree = createFleetTree(model, clock);
-  const unfolding = timed(() => unfold(tree));
+  const expanding = timed(() => expand(tree));
   await clock.advance(300);
 
   // The fake clock delivers batches; only the work inside is measured.
   const modelMs: number[] = [];
   const treeMs: number[] = [];
   const pageMs: number[] = [];
-  const view = new ShownHaStatus(model, everyCluster);
+  const view = new HaStatusHarness(model, allClusters);
   const building = timed(() => view.send(clock.now()));
   let longestPart = 0;
   for (let more = true; more; )
@@ -124,7 +124,7 @@ export async function measureConsole(): Promise<BenchResult[]> {
   if (announced === 0) throw new Error('the tree announced nothing, so nothing was measured');
   return [
     { name: 'console: model opened, 20,000 objects', value: opening, unit: 'ms' },
-    { name: 'console: tree unfolded, branches cut at 1,000', value: unfolding, unit: 'ms' },
+    { name: 'console: tree unfolded, branches cut at 1,000', value: expanding, unit: 'ms' },
     { name: 'console: 1 % delta taken in by store and model, median', value: median(modelMs), unit: 'ms' },
     { name: 'console: 1 % delta shown by the tree, median', value: median(treeMs), unit: 'ms', goal: 50 },
     {

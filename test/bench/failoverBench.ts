@@ -4,28 +4,28 @@ import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { type Death, PlayedNode } from '../support/playedNode.ts';
+import { type FailureMode, FakeNode } from '../support/playedNode.ts';
 import type { Figure } from './figure.ts';
 import { waitForFreshData } from './freshPicture.ts';
 
-const vital = ['/cluster/status', '/cluster/ha/status/current'];
+const quorumPaths = ['/cluster/status', '/cluster/ha/status/current'];
 
 /** Ways in which the node dies that a cluster is read from. `null`: its port refuses connections. */
-const ways: Readonly<Record<string, Death | null>> = {
+const failureModes: Readonly<Record<string, FailureMode | null>> = {
   'has no power, or hangs': () => 'silent',
   'refuses connections': null,
   'answers everything with 500 (pmxcfs)': () => 500,
   'answers 595 for itself (pvedaemon)': (path) => (path.startsWith('/cluster/') ? 595 : 'usual'),
-  'is silent about quorum and HA only': (path) => (vital.includes(path) ? 'silent' : 'usual'),
+  'is silent about quorum and HA only': (path) => (quorumPaths.includes(path) ? 'silent' : 'usual'),
 };
 
 /** How long a picture is old after the address that a cluster is read from died right after a reading: one cluster per way. */
 export async function measureFailover(): Promise<Figure[]> {
   const clusters = await Promise.all(
-    Object.entries(ways).map(async ([way, death]) => {
-      const nodes = [new PlayedNode('n1'), new PlayedNode('n2')] as const;
+    Object.entries(failureModes).map(async ([description, failureMode]) => {
+      const nodes = [new FakeNode('n1'), new FakeNode('n2')] as const;
       const urls = await Promise.all(nodes.map((node) => node.start()));
-      return { way, death, nodes, urls };
+      return { way: description, death: failureMode, nodes, urls };
     }),
   );
   const config = resolveConfig(
@@ -49,18 +49,18 @@ export async function measureFailover(): Promise<Figure[]> {
   const watch = collector.watch();
   try {
     return await Promise.all(
-      clusters.map(async ({ way, death, nodes }, index): Promise<Figure> => {
+      clusters.map(async ({ way: description, death: failureMode, nodes }, index): Promise<Figure> => {
         // The first rounds make connections and learn how long answers take.
         await waitForFreshData(collector, index, 0, null);
         const answering = await waitForFreshData(collector, index, Date.now(), null);
-        const dying = answering === 'n1' ? nodes[0] : nodes[1];
+        const failing = answering === 'n1' ? nodes[0] : nodes[1];
         const diedMs = Date.now();
         const startedMs = performance.now();
-        if (death === null) dying.stop();
-        else dying.death = death;
+        if (failureMode === null) failing.stop();
+        else failing.failureMode = failureMode;
         await waitForFreshData(collector, index, diedMs, answering);
         return {
-          name: `one of two addresses ${way}: until the picture is fresh`,
+          name: `one of two addresses ${description}: until the picture is fresh`,
           value: (performance.now() - startedMs) / 1000,
           unit: 's',
           goal: config.pollIntervalMs / 1000 + 1,

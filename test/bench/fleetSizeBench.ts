@@ -54,7 +54,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
     running.unshift(program);
     await pause(warmUpMs);
     const { beganAtMs } = program.ready as { readonly beganAtMs: number };
-    const taking = program.usages().filter(({ atMs }) => atMs > beganAtMs);
+    const ingestion = program.usages().filter(({ atMs }) => atMs > beganAtMs);
 
     const before = server.usage();
     const startedMs = performance.now();
@@ -100,13 +100,13 @@ export async function measureFleetSize(): Promise<Figure[]> {
       },
       {
         name: 'console taking in that fleet: longest standstill',
-        value: Math.max(...taking.map(({ stillMs }) => stillMs)),
+        value: Math.max(...ingestion.map(({ stallMs }) => stallMs)),
         unit: 'ms',
         goal: 200,
       },
       {
         name: 'the same without what other processes took of the time',
-        value: Math.max(...taking.map(({ stillCpuMs }) => stillCpuMs)),
+        value: Math.max(...ingestion.map(({ stallCpuMs }) => stallCpuMs)),
         unit: 'ms',
       },
       { name: 'load of the machine meanwhile', value: loadavg()[0] ?? Number.NaN, unit: '' },

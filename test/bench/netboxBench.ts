@@ -13,7 +13,7 @@ import {
 } from '../support/netbox/netboxUnderTest.ts';
 import type { Figure } from './figure.ts';
 import { measureFollowing } from './netboxFollowBench.ts';
-import { measureBesideProxboxApi } from './proxboxApiBench.ts';
+import { compareWithProxboxApi } from './proxboxApiBench.ts';
 
 /** Nodes of the cluster in which changes are followed. A real NetBox takes minutes to be filled with the guests of more. */
 const nodeCounts = { real: [32], standIn: [32, 100] };
@@ -24,7 +24,7 @@ const nodeCounts = { real: [32], standIn: [32, 100] };
  */
 export async function measureNetBox(): Promise<Figure[]> {
   const python = process.env.BENCH_PROXBOX_API;
-  if (python !== undefined) return measureBeside(python);
+  if (python !== undefined) return measureComparison(python);
   const address = realNetBox();
   const netbox = address === null ? await startStandIn({ hasPlugin: true }) : useRealNetBox(address);
   try {
@@ -39,12 +39,12 @@ export async function measureNetBox(): Promise<Figure[]> {
   }
 }
 
-/** @param python see {@link measureBesideProxboxApi}. `BENCH_CLUSTERS=edge` names the clusters of the demo that are taken; else all */
-async function measureBeside(python: string): Promise<Figure[]> {
+/** @param python see {@link compareWithProxboxApi}. `BENCH_CLUSTERS=edge` names the clusters of the demo that are taken; else all */
+async function measureComparison(python: string): Promise<Figure[]> {
   const clusters = process.env.BENCH_CLUSTERS?.split(',');
   const simulator = await startSimulator({ calm: true, ...(clusters === undefined ? {} : { clusters }) });
   try {
-    return await measureBesideProxboxApi(python, simulator.clusters);
+    return await compareWithProxboxApi(python, simulator.clusters);
   } finally {
     await simulator.close();
   }
@@ -112,17 +112,17 @@ async function measureLarge(netbox: NetBoxUnderTest): Promise<Figure[]> {
 /** Measures for how long NetBox was busy with writes, however many of them at once. */
 function watchWrites(): { stop(): number } {
   const { send } = NetBoxClient.prototype;
-  let underWay = 0;
+  let inFlight = 0;
   let sinceMs = 0;
   let totalMs = 0;
   NetBoxClient.prototype.send = async function (this: NetBoxClient, ...args) {
-    if (underWay === 0) sinceMs = performance.now();
-    underWay += 1;
+    if (inFlight === 0) sinceMs = performance.now();
+    inFlight += 1;
     try {
       return await send.apply(this, args);
     } finally {
-      underWay -= 1;
-      if (underWay === 0) totalMs += performance.now() - sinceMs;
+      inFlight -= 1;
+      if (inFlight === 0) totalMs += performance.now() - sinceMs;
     }
   };
   return {

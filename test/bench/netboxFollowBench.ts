@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
-import { clientOf } from '../support/clusterClient.ts';
+import { clusterClient } from '../support/clusterClient.ts';
 import type { NetBoxUnderTest } from '../support/netbox/netboxUnderTest.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
@@ -23,7 +23,7 @@ async function measureCluster(netbox: NetBoxUnderTest, nodes: number): Promise<F
   const fleet = await startFleet({ clusters: 1, nodes, guests: nodes * 10, ha: 0, latencyMs: 20 });
   const [cluster] = fleet.clusters;
   if (cluster === undefined) throw new Error('the simulator has a cluster');
-  const proxmox = clientOf(cluster);
+  const proxmox = clusterClient(cluster);
   const isInNetBox = async (name: string): Promise<boolean> => {
     const query = `fields=id,name&name__ie=${name}`;
     const reply = await fetch(`${netbox.url}/api/virtualization/virtual-machines/?${query}`, {

@@ -3,7 +3,7 @@ import type { IntentRun } from '../../src/contract/intent/run.ts';
 import type { DispatchedOperation } from '../../src/contract/operate/publishedVerbs.ts';
 import { eventually } from '../service/harness.ts';
 import { type IntentService, startIntentService, enableWrites } from '../service/intentHarness.ts';
-import { clientOf } from '../support/clusterClient.ts';
+import { clusterClient } from '../support/clusterClient.ts';
 import type { Figure } from './figure.ts';
 
 const rounds = 20;
@@ -15,7 +15,7 @@ export async function measureOperate(): Promise<Figure[]> {
   const service = await startIntentService();
   const [cluster] = service.simulator.clusters;
   if (cluster === undefined) throw new Error('the simulator has a cluster');
-  const proxmox = clientOf(cluster);
+  const proxmox = clusterClient(cluster);
   try {
     await enableWrites(service);
     const [through, direct]: [number[], number[]] = [[], []];

@@ -9,7 +9,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 import { openPage } from '../webview/support/pageHarness.ts';
 import type { Figure } from './figure.ts';
 
@@ -51,7 +51,7 @@ export async function measurePage(): Promise<Figure[]> {
     resources: Array.from({ length: 10_000 }, (_unused, index) => buildResource(100 + index)),
   });
   model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-  const host = new ShownHaStatus(model, 'cluster:c0.prod');
+  const host = new HaStatusHarness(model, 'cluster:c0.prod');
   const shown = await openPage();
   try {
     const parts: (ToPage | null)[] = [];

@@ -19,7 +19,7 @@ interface MeasuredUpdate {
   readonly writes: number;
 }
 
-const say = (text: string): void => console.error(`  ${text}`);
+const log = (text: string): void => console.error(`  ${text}`);
 
 /**
  * A first and a second update of an empty NetBox, by `sync` and by proxbox-api, which NetBox's plugin has do it: a button there
@@ -27,7 +27,7 @@ const say = (text: string): void => console.error(`  ${text}`);
  *
  * @param python the interpreter that has proxbox-api installed
  */
-export async function measureBesideProxboxApi(
+export async function compareWithProxboxApi(
   python: string,
   clusters: readonly SimulatedCluster[],
 ): Promise<Figure[]> {
@@ -50,7 +50,7 @@ export async function measureBesideProxboxApi(
 }
 
 async function updateWithSync(clusters: readonly SimulatedCluster[]): Promise<MeasuredUpdate[]> {
-  const netbox = await startNetBox(say);
+  const netbox = await startNetBox(log);
   try {
     const { url, token } = netbox;
     await registerClusters(useRealNetBox(netbox), clusters);
@@ -67,7 +67,7 @@ async function updateWithSync(clusters: readonly SimulatedCluster[]): Promise<Me
         requests: requests.reads + requests.writes,
         writes: requests.writes,
       });
-      say(`sync: ${JSON.stringify(updates.at(-1))}`);
+      log(`sync: ${JSON.stringify(updates.at(-1))}`);
     }
     return updates;
   } finally {
@@ -82,7 +82,7 @@ async function updateWithProxboxApi(
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-api-'));
   const stops: (() => unknown)[] = [() => rmSync(folder, { recursive: true, force: true })];
   try {
-    const netbox = await startNetBox(say);
+    const netbox = await startNetBox(log);
     stops.unshift(netbox.stop);
     const proxy = await startCountingProxy(netbox.url);
     stops.unshift(proxy.stop);
@@ -119,7 +119,7 @@ async function updateWithProxboxApi(
       const startedMs = performance.now();
       await runJob(call);
       updates.push({ seconds: (performance.now() - startedMs) / 1_000, ...proxy.take() });
-      say(`proxbox-api: ${JSON.stringify(updates.at(-1))}`);
+      log(`proxbox-api: ${JSON.stringify(updates.at(-1))}`);
     }
     return updates;
   } finally {

@@ -59,7 +59,7 @@ describe('HA operations in a real extension host', () => {
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
-    const { title, stops } = operationLabels.remove_from_ha;
+    const { title, warning: stops } = operationLabels.remove_from_ha;
     assert.ok(stops);
     const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
     assert.match(

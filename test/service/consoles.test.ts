@@ -11,8 +11,8 @@ import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { typedFrames } from '../../src/client/terminalFrames.ts';
 import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
 import type { GuestWorld } from '../../src/simulator/world/model.ts';
-import { RfbVisitor } from '../support/consoles/rfbVisitor.ts';
-import { SocketReader, statusOf, typed } from '../support/consoles/socketReader.ts';
+import { RfbClient } from '../support/consoles/rfbVisitor.ts';
+import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { request, until } from './harness.ts';
 import { type Answer, type IntentService, people, startIntentService, enableWrites } from './intentHarness.ts';
@@ -75,11 +75,11 @@ describe('consoles of guests and nodes', () => {
     assert.equal(response.body.display, 'terminal');
     assert.equal(response.body.password, null);
     await reader.until('dns login: ');
-    reader.socket.send(typed('mira\r'));
+    reader.socket.send(terminalInput('mira\r'));
     await reader.until('Password: ');
-    reader.socket.send(typed('hunter2hunter2\r'));
+    reader.socket.send(terminalInput('hunter2hunter2\r'));
     await reader.until('$ ');
-    reader.socket.send(`1:132:43:${typed('stty size\r')}`);
+    reader.socket.send(`1:132:43:${terminalInput('stty size\r')}`);
     assert.match(await reader.until('$ '), /43 132/);
     reader.socket.close();
     const closed = await closing();
@@ -106,10 +106,10 @@ describe('consoles of guests and nodes', () => {
   it("opens a VM's graphical console", async () => {
     const { response, reader } = await enter({ vmid: machine });
     assert.equal(response.body.display, 'screen');
-    const vncClient = new RfbVisitor(reader);
-    assert.equal(await vncClient.enter(String(response.body.password)), 0);
+    const vncClient = new RfbClient(reader);
+    assert.equal(await vncClient.authenticate(String(response.body.password)), 0);
     assert.equal(vncClient.name, 'web-1');
-    assert.ok((await vncClient.requestUpdate(false)).dots.length > 100_000);
+    assert.ok((await vncClient.requestUpdate(false)).pixels.length > 100_000);
     reader.socket.close();
   });
 
@@ -234,11 +234,11 @@ describe('consoles of guests and nodes', () => {
 
   it('relays large output with backpressure', async () => {
     const { reader } = await enter({ vmid: container });
-    reader.socket.send(typed('root\r\r'));
+    reader.socket.send(terminalInput('root\r\r'));
     await reader.until('# ');
     reader.socket.pause();
-    for (let round = 0; round < 6; round += 1) reader.socket.send(typed('seq 100000\r'));
-    reader.socket.send(typed('echo the-end\r'));
+    for (let round = 0; round < 6; round += 1) reader.socket.send(terminalInput('seq 100000\r'));
+    reader.socket.send(terminalInput('echo the-end\r'));
     reader.socket.resume();
     const text = await reader.until('\nthe-end\r\n');
     assert.equal(text.match(/\n100000\r/g)?.length, 6);

@@ -160,7 +160,7 @@ describe('simulator admin routes', () => {
   it('list, play and stop scenarios', async () => {
     interface Scenes {
       scenarios: { id: string; clusters: string[] }[];
-      playing: { id: string; cluster: string; isOver: boolean; messages: { text: string }[] } | null;
+      playing: { id: string; cluster: string; isFinished: boolean; messages: { text: string }[] } | null;
     }
     const scenes = async (): Promise<Scenes> => (await admin('GET', '/scenario')).json() as unknown as Scenes;
     const before = await scenes();
@@ -170,7 +170,7 @@ describe('simulator admin routes', () => {
     assert.equal((await admin('POST', '/scenario', { id: 'node-failure', cluster: 'lab' })).status, 200);
     await clock.advance(10_000);
     const { playing } = await scenes();
-    assert.deepEqual([playing?.id, playing?.cluster, playing?.isOver], ['node-failure', 'lab', false]);
+    assert.deepEqual([playing?.id, playing?.cluster, playing?.isFinished], ['node-failure', 'lab', false]);
     assert.match(playing?.messages[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
     const second = await admin('POST', '/scenario', { id: 'split' });
     assert.deepEqual(
@@ -178,7 +178,7 @@ describe('simulator admin routes', () => {
       [409, scenarioMessages.alreadyRunning({ id: 'node-failure' })],
     );
     assert.equal((await admin('POST', '/scenario/stop')).status, 200);
-    assert.equal((await scenes()).playing?.isOver, true);
+    assert.equal((await scenes()).playing?.isFinished, true);
     await clock.advance(60_000);
     for (const node of simulator.world.cluster('lab').world.nodes.values()) assert.equal(node.power, 'on');
   });

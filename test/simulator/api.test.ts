@@ -154,10 +154,10 @@ describe('simulated API over HTTPS', () => {
     });
 
     it('a revoked token stops working, tickets can be expired at once', async () => {
-      const made = (
+      const created = (
         await admin('/clusters/lab/tokens', { action: 'set', id: 'root@pam!second' })
       ).json() as unknown as { token: string };
-      const headers = { authorization: `PVEAPIToken=${made.token}` };
+      const headers = { authorization: `PVEAPIToken=${created.token}` };
       assert.equal((await getAs('lab', '/version', headers)).status, 200);
       await admin('/clusters/lab/tokens', { action: 'revoke', id: 'root@pam!second' });
       assert.equal((await getAs('lab', '/version', headers)).status, 401);
@@ -170,10 +170,10 @@ describe('simulated API over HTTPS', () => {
 
     it('a restricted token gets 403 with the missing privilege, and lists cut to what it may see', async () => {
       const permissions = [{ path: '/vms/1010', privileges: ['VM.Audit'] }];
-      const made = (
+      const created = (
         await admin('/clusters/prod/tokens', { action: 'set', id: 'root@pam!narrow', permissions })
       ).json() as unknown as { token: string };
-      const headers = { authorization: `PVEAPIToken=${made.token}` };
+      const headers = { authorization: `PVEAPIToken=${created.token}` };
       const rejected = await getAs('prod', '/cluster/ha/status/current', headers);
       assert.deepEqual([rejected.status, rejected.reason], [403, 'Permission check failed (/, Sys.Audit)']);
       assert.equal(rejected.json().message, 'Permission check failed (/, Sys.Audit)\n');

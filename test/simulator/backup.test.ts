@@ -19,8 +19,8 @@ describe('simulated backups', () => {
     );
     assert.match(upid, /:vzdump:110:/);
     assert.equal((await pve.guest(110))?.lock, 'backup');
-    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/status/reset'), 'VM is locked (backup)');
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve2/qemu/110/status/reset'), 'VM is locked (backup)');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(110))?.lock, undefined);
     const [backup, ...others] = await pve.rows('/nodes/pve2/storage/nas/content?content=backup');
     assert.equal(others.length, 0);
@@ -36,7 +36,7 @@ describe('simulated backups', () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve3/vzdump', { vmid: '111,250', storage: 'nas', mode: 'stop' }),
     );
-    assert.equal(await pve.endOf(upid), 'job errors');
+    assert.equal(await pve.taskResult(upid), 'job errors');
     assert.ok((await pve.taskLog(upid)).includes('ERROR: Backup of VM 250 failed - CT is locked (snapshot)'));
     assert.equal((await pve.rows('/nodes/pve3/storage/nas/content?content=backup')).length, 1);
     assert.equal((await pve.guest(250))?.lock, 'snapshot');
@@ -50,7 +50,7 @@ describe('simulated backups', () => {
 describe('simulated backup retention', () => {
   let pve: WritingClient;
   const backUp = (fields: Record<string, string | number> = {}): Promise<string> =>
-    pve.ends('POST', '/nodes/pve2/vzdump', { vmid: 110, storage: 'nas', ...fields });
+    pve.runTask('POST', '/nodes/pve2/vzdump', { vmid: 110, storage: 'nas', ...fields });
   const backups = async (vmid = 110): Promise<string[]> =>
     (await pve.rows(`/nodes/pve2/storage/nas/content?content=backup&vmid=${vmid}`)).map(({ volid }) =>
       String(volid),

@@ -18,7 +18,7 @@ const capturesOf: Record<string, RegExp> = {
 };
 
 /** Keys that the captures could not show: they were recorded without locks, pools and the statistics of real nodes. */
-const alsoReal: Record<string, string[]> = {
+const unrecordedKeys: Record<string, string[]> = {
   '/cluster/resources': ['lock', 'pool', 'tags', 'cgroup-mode'],
 };
 
@@ -40,7 +40,7 @@ function checkGrammar(row: Row): void {
 }
 
 /** A long life of all clusters: quiet, moving, failing, recovering. */
-async function liveThrough(probe: WorldProbe, inspect: () => void): Promise<void> {
+async function runLifecycle(probe: WorldProbe, inspect: () => void): Promise<void> {
   const { world } = probe;
   const watch = async (seconds: number): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {
@@ -70,7 +70,7 @@ async function liveThrough(probe: WorldProbe, inspect: () => void): Promise<void
 describe('simulated payloads', () => {
   it('every status text follows the grammar of the real one, through failures too', async () => {
     const probe = new WorldProbe();
-    await liveThrough(probe, () => {
+    await runLifecycle(probe, () => {
       for (const [cluster, node] of [
         ['prod', 'px-01'],
         ['lab', 'pve1'],
@@ -126,7 +126,7 @@ describe('simulated payloads', () => {
             for (const row of rows) checkShape(shapes, path, row);
           }
         };
-        await liveThrough(probe, check);
+        await runLifecycle(probe, check);
         probe.dispose();
       });
     }
@@ -216,7 +216,7 @@ function checkShape(shapes: Map<string, Shape>, path: string, row: Row): void {
     if (key !== 'hastate') assert.ok(key in row, `${row.id ?? row.sid ?? row.rule} lacks ${key} in ${path}`);
   }
   for (const [key, value] of Object.entries(row)) {
-    if (alsoReal[path]?.includes(key)) continue;
+    if (unrecordedKeys[path]?.includes(key)) continue;
     const types = shape.types.get(key);
     if (
       types === undefined &&

@@ -19,7 +19,7 @@ describe('connections to simulated nodes', () => {
   after(() => simulator.close());
 
   const headers = (): Record<string, string> => ({ authorization: `PVEAPIToken=${cluster.token}` });
-  const shake = async (url: string, servername?: string): Promise<TLSSocket> => {
+  const handshake = async (url: string, servername?: string): Promise<TLSSocket> => {
     const { hostname, port } = new URL(url);
     const socket = connect({ host: hostname, port: Number(port), ca: String(cluster.authority), servername });
     await once(socket, 'secureConnect');
@@ -29,11 +29,11 @@ describe('connections to simulated nodes', () => {
   it("shows at each address a certificate of its own, signed by the cluster's authority", async () => {
     const seen = new Set<string>();
     for (const { url, node, fingerprint } of cluster.endpoints) {
-      const socket = await shake(url);
+      const socket = await handshake(url);
       assert.ok(socket.authorized, 'good for the address');
       assert.equal(socket.getPeerCertificate().fingerprint256, fingerprint);
       socket.destroy();
-      const byName = await shake(url, node);
+      const byName = await handshake(url, node);
       assert.ok(byName.authorized, 'good for the name');
       byName.destroy();
       seen.add(String(fingerprint));
@@ -84,7 +84,7 @@ describe('connections to simulated nodes', () => {
   });
 
   it('keeps a connection on which it passed on an answer with "close" in it', async () => {
-    const socket = (await shake(cluster.url)).setEncoding('latin1');
+    const socket = (await handshake(cluster.url)).setEncoding('latin1');
     const ask = async (): Promise<string> => {
       const path = '/api2/json/cluster/status';
       socket.write(`GET ${path} HTTP/1.1\r\nHost: lab\r\nAuthorization: ${headers().authorization}\r\n\r\n`);
@@ -96,7 +96,7 @@ describe('connections to simulated nodes', () => {
   });
 
   it('closes a connection on which nothing was ever asked', async () => {
-    const socket = await shake(cluster.url);
+    const socket = await handshake(cluster.url);
     const closed = once(socket.resume(), 'close');
     await clock.advance(5_000);
     await closed;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { RfbVisitor } from '../support/consoles/rfbVisitor.ts';
-import { SocketReader, statusOf, typed } from '../support/consoles/socketReader.ts';
+import { RfbClient } from '../support/consoles/rfbVisitor.ts';
+import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type CallResult, call } from './support/call.ts';
 import { testlab } from './support/testlab.ts';
@@ -37,7 +37,7 @@ describe('consoles as a real cluster offers them', () => {
     assert.equal(answer.status, 200, answer.reason);
     return answer.json().data as Offered;
   };
-  const visit = (
+  const connect = (
     { port, ticket }: Pick<Offered, 'port' | 'ticket'>,
     { path = guest, endpoint = 1, token = cluster.token as string | null } = {},
   ): WebSocket => {
@@ -53,7 +53,7 @@ describe('consoles as a real cluster offers them', () => {
   };
   const restricted = async (privilege: string): Promise<string> => {
     const { url, token } = simulator.admin;
-    const made = await call(`${url}/clusters/testlab/tokens`, {
+    const created = await call(`${url}/clusters/testlab/tokens`, {
       method: 'POST',
       headers: { authorization: `Bearer ${token}` },
       body: JSON.stringify({
@@ -62,7 +62,7 @@ describe('consoles as a real cluster offers them', () => {
         permissions: [{ path: '/', privileges: [privilege] }],
       }),
     });
-    return (JSON.parse(made.body) as { token: string }).token;
+    return (JSON.parse(created.body) as { token: string }).token;
   };
 
   it('lets anybody into a terminal who shows the ticket, and echoes what is typed', async () => {
@@ -72,13 +72,13 @@ describe('consoles as a real cluster offers them', () => {
       /^UPID:pve2:.*:vncshell::root@pam!console:$/,
       'the node that was asked does it',
     );
-    const reader = await new SocketReader(visit(offered, { path: '/nodes/pve1' })).opened();
+    const reader = await new SocketReader(connect(offered, { path: '/nodes/pve1' })).opened();
     reader.socket.send(`${offered.user}:${offered.ticket}\n`);
     assert.equal((await reader.take(2)).toString(), 'OK');
     await reader.until('pve1 login: ');
-    reader.socket.send(typed('root\r'));
+    reader.socket.send(terminalInput('root\r'));
     await reader.until('Password: ');
-    reader.socket.send(`1:100:40:${typed('secret\r')}2`);
+    reader.socket.send(`1:100:40:${terminalInput('secret\r')}2`);
     await reader.until('root@pve1:~# ');
     for (const part of ['0:1', '0:stty', ' size\r']) reader.socket.send(part);
     assert.equal(await reader.until('# '), 'stty size\r\n40 100\r\nroot@pve1:~# ');
@@ -90,7 +90,7 @@ describe('consoles as a real cluster offers them', () => {
 
   it('hangs up on a terminal when the first line is wrong', async () => {
     const offered = await offer('/nodes/pve1/termproxy');
-    const reader = await new SocketReader(visit(offered, { path: '/nodes/pve1' })).opened();
+    const reader = await new SocketReader(connect(offered, { path: '/nodes/pve1' })).opened();
     reader.socket.send('root@pam:nonsense\n');
     await once(reader.socket, 'close');
   });
@@ -98,28 +98,28 @@ describe('consoles as a real cluster offers them', () => {
   it('shows the screen of a machine to who has the password, and takes keys', async () => {
     const offered = await offer(`${guest}/vncproxy`);
     assert.ok(offered.ticket.startsWith(`${offered.password}:PVEVNC:`));
-    const visitor = new RfbVisitor(await new SocketReader(visit(offered)).opened());
-    assert.equal(await visitor.enter(offered.password ?? ''), 0);
-    assert.equal(visitor.name, 'web-2');
-    const all = await visitor.requestUpdate(false);
-    assert.equal(all.dots.length, visitor.width * visitor.height * 4);
-    const changes = visitor.requestUpdate(true);
-    visitor.press('r'.charCodeAt(0));
-    const { top, dots } = await changes;
-    const before = all.dots.subarray(top * visitor.width * 4, top * visitor.width * 4 + dots.length);
-    assert.ok(dots.length > 0 && !dots.equals(before), 'the letter shows');
-    visitor.press(0xffe3, 0xffe9, 0xffff);
-    assert.equal((await visitor.requestUpdate(true)).dots.length, all.dots.length, 'it starts anew');
+    const viewer = new RfbClient(await new SocketReader(connect(offered)).opened());
+    assert.equal(await viewer.authenticate(offered.password ?? ''), 0);
+    assert.equal(viewer.name, 'web-2');
+    const all = await viewer.requestUpdate(false);
+    assert.equal(all.pixels.length, viewer.width * viewer.height * 4);
+    const changes = viewer.requestUpdate(true);
+    viewer.press('r'.charCodeAt(0));
+    const { top, pixels } = await changes;
+    const before = all.pixels.subarray(top * viewer.width * 4, top * viewer.width * 4 + pixels.length);
+    assert.ok(pixels.length > 0 && !pixels.equals(before), 'the letter shows');
+    viewer.press(0xffe3, 0xffe9, 0xffff);
+    assert.equal((await viewer.requestUpdate(true)).pixels.length, all.pixels.length, 'it starts anew');
   });
 
   it('refuses a wrong password of the screen', async () => {
-    const visitor = new RfbVisitor(await new SocketReader(visit(await offer(`${guest}/vncproxy`))).opened());
-    assert.equal(await visitor.enter('wrong'), 1);
+    const viewer = new RfbClient(await new SocketReader(connect(await offer(`${guest}/vncproxy`))).opened());
+    assert.equal(await viewer.authenticate('wrong'), 1);
   });
 
   it('offers the console of a stopped machine and closes it at once', async () => {
     const path = '/nodes/pve1/qemu/100';
-    const socket = visit(await offer(`${path}/vncproxy`, 0), { path, endpoint: 0 });
+    const socket = connect(await offer(`${path}/vncproxy`, 0), { path, endpoint: 0 });
     assert.equal(await statusOf(socket), 101);
     if (socket.readyState !== WebSocket.CLOSED) await once(socket, 'close');
   });
@@ -151,13 +151,13 @@ describe('consoles as a real cluster offers them', () => {
     const offered = await offer(`${guest}/vncproxy`);
     const other = await restricted('VM.Console');
     const wrong: readonly [string, Promise<number>][] = [
-      ['no credentials', statusOf(visit(offered, { token: null }))],
-      ['another user', statusOf(visit(offered, { token: other }))],
-      ['another guest', statusOf(visit(offered, { path: '/nodes/pve1/qemu/100' }))],
-      ['another port', statusOf(visit({ ...offered, port: '5950' }))],
-      ['another ticket', statusOf(visit({ ...offered, ticket: 'PVEVNC:6B25C1A5::SIGNATURE' }))],
-      ['no port', statusOf(visit({ ...offered, port: '' }))],
-      ['another node', statusOf(visit(offered, { endpoint: 0 }))],
+      ['no credentials', statusOf(connect(offered, { token: null }))],
+      ['another user', statusOf(connect(offered, { token: other }))],
+      ['another guest', statusOf(connect(offered, { path: '/nodes/pve1/qemu/100' }))],
+      ['another port', statusOf(connect({ ...offered, port: '5950' }))],
+      ['another ticket', statusOf(connect({ ...offered, ticket: 'PVEVNC:6B25C1A5::SIGNATURE' }))],
+      ['no port', statusOf(connect({ ...offered, port: '' }))],
+      ['another node', statusOf(connect(offered, { endpoint: 0 }))],
     ];
     const seen = await Promise.all(wrong.map(async ([what, status]) => [what, await status]));
     assert.deepEqual(Object.fromEntries(seen), {
@@ -169,24 +169,24 @@ describe('consoles as a real cluster offers them', () => {
       'no port': 400,
       'another node': 0,
     });
-    const good = visit(offered);
+    const good = connect(offered);
     assert.equal(await statusOf(good), 101);
-    assert.equal(await statusOf(visit(offered)), 0, 'a second time');
+    assert.equal(await statusOf(connect(offered)), 0, 'a second time');
     good.close();
   });
 
   it('waits ten seconds for the visitor, and forgets the ticket after forty', async () => {
     const offered = await offer(`${guest}/termproxy`);
     await clock.advance(12_000);
-    assert.equal(await statusOf(visit(offered)), 0);
+    assert.equal(await statusOf(connect(offered)), 0);
     const { tasks } = simulator.world.cluster('testlab').world;
     assert.equal(tasks.byUpid(offered.upid)?.status, 'connection timed out');
     await clock.advance(33_000);
-    assert.equal(await statusOf(visit(offered)), 401);
+    assert.equal(await statusOf(connect(offered)), 401);
   });
 
   it('ends the console when the machine stops', async () => {
-    const socket = visit(await offer(`${guest}/termproxy`));
+    const socket = connect(await offer(`${guest}/termproxy`));
     assert.equal(await statusOf(socket), 101);
     await ask(`${guest}/status/stop`);
     const closed = once(socket, 'close');

@@ -21,7 +21,7 @@ describe('simulated guests are changed', () => {
       500,
       'checksum mismatch (file change by other user?)',
     ]);
-    assert.equal((await pve.shownGuest(150))?.maxcpu, 6);
+    assert.equal((await pve.refreshedGuest(150))?.maxcpu, 6);
     await pve.accepted('PUT', `${scratch}/config`, { delete: 'tags' });
     assert.equal((await pve.row(`${scratch}/config`)).tags, undefined);
     const tools = await pve.row('/nodes/pve3/lxc/250/config');
@@ -45,11 +45,11 @@ describe('simulated guests are changed', () => {
     await pve.accepted('PUT', `${runner}/config`, { revert: 'cores' });
     assert.equal((await pve.row(`${runner}/config`)).cores, 8);
     await pve.accepted('PUT', `${runner}/config`, { cores: 2 });
-    assert.equal(await pve.ends('POST', `${runner}/status/shutdown`), 'OK');
+    assert.equal(await pve.runTask('POST', `${runner}/status/shutdown`), 'OK');
     assert.equal((await pve.row(`${runner}/status/current`)).status, 'stopped');
-    assert.equal(await pve.ends('POST', `${runner}/status/start`), 'OK');
+    assert.equal(await pve.runTask('POST', `${runner}/status/start`), 'OK');
     assert.equal((await pve.row(`${runner}/status/current`)).status, 'running');
-    const { maxcpu, status } = (await pve.shownGuest(110)) ?? {};
+    const { maxcpu, status } = (await pve.refreshedGuest(110)) ?? {};
     assert.deepEqual([maxcpu, status], [2, 'running']);
   });
 
@@ -59,7 +59,7 @@ describe('simulated guests are changed', () => {
     );
     assert.match(upid, /:qmconfig:150:/);
     assert.equal((await pve.row(`${scratch}/config`)).name, 'scratch');
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.row(`${scratch}/config`)).name, 'later');
     assert.equal((await pve.taskLog(upid)).join().includes('top-secret'), false);
     assert.equal(
@@ -74,11 +74,11 @@ describe('simulated guests are changed', () => {
     const room = async (): Promise<number> =>
       Number((await pve.row('/nodes/pve1/storage/local-zfs/status')).avail);
     const before = await room();
-    assert.equal(await pve.ends('PUT', `${scratch}/resize`, { disk: 'scsi1', size: '+6G' }), 'OK');
+    assert.equal(await pve.runTask('PUT', `${scratch}/resize`, { disk: 'scsi1', size: '+6G' }), 'OK');
     assert.match(String((await pve.row(`${scratch}/config`)).scsi1), /size=16G$/);
     assert.equal(await room(), before, 'a sparse pool gives room as it is written to');
     assert.equal(
-      await pve.ends('PUT', `${scratch}/resize`, { disk: 'scsi1', size: '8G' }),
+      await pve.runTask('PUT', `${scratch}/resize`, { disk: 'scsi1', size: '8G' }),
       'shrinking disks is not supported',
     );
     await pve.accepted('PUT', `${scratch}/config`, { delete: 'scsi1' });
@@ -106,23 +106,23 @@ describe('simulated guests are changed', () => {
 
   it('power: refused where it makes no sense, by HA where HA rules', async () => {
     assert.equal(
-      await pve.ends('POST', '/nodes/pve1/qemu/900/status/start'),
+      await pve.runTask('POST', '/nodes/pve1/qemu/900/status/start'),
       "you can't start a vm if it's a template",
     );
-    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/status/start'), 'VM 110 already running');
+    assert.equal(await pve.runTask('POST', '/nodes/pve2/qemu/110/status/start'), 'VM 110 already running');
     assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/status/start'), [
       500,
       'CT 250 already running',
     ]);
-    assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/reboot'), 'OK');
-    assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/stop'), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve3/lxc/250/status/reboot'), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve3/lxc/250/status/stop'), 'OK');
     assert.deepEqual(await pve.rejection('POST', '/nodes/pve3/lxc/250/status/stop'), [
       500,
       'CT 250 not running',
     ]);
     const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/105/status/start'));
     assert.match(upid, /:hastart:105:/);
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(105))?.status, 'stopped', 'HA follows in its own time');
     await pve.seconds(60);
     assert.deepEqual(
@@ -170,21 +170,21 @@ describe('simulated guests are changed', () => {
 
   it('tasks name the user apart from the token, and others need Sys.Audit to see them', async () => {
     const upid = String(await pve.accepted('POST', `${scratch}/config`, { cores: 1 }));
-    await pve.endOf(upid);
+    await pve.taskResult(upid);
     const { user, tokenid } = await pve.taskStatus(upid);
     assert.deepEqual([user, tokenid], ['root@pam', 'console']);
-    const made = await pve.admin('/tokens', {
+    const created = await pve.admin('/tokens', {
       action: 'set',
       id: 'eve@pve!look',
       permissions: [{ path: '/vms', privileges: ['VM.Audit', 'VM.Config.Options'] }],
     });
-    pve.headers = { authorization: `PVEAPIToken=${(made.json() as unknown as { token: string }).token}` };
+    pve.headers = { authorization: `PVEAPIToken=${(created.json() as unknown as { token: string }).token}` };
     assert.deepEqual(await pve.rejection('GET', `${taskPath(upid)}/status`), [
       403,
       'Permission check failed (/nodes/pve1, Sys.Audit)',
     ]);
     const own = String(await pve.accepted('POST', `${scratch}/config`, { name: 'mine' }));
-    assert.equal(await pve.endOf(own), 'OK');
+    assert.equal(await pve.taskResult(own), 'OK');
     assert.deepEqual(
       (await pve.rows('/nodes/pve1/tasks')).map((task) => task.upid),
       [own],
@@ -206,7 +206,7 @@ describe('simulated guests are changed', () => {
     pve = await WritingClient.start('lab', { listenersPerCluster: 3 });
     await pve.admin('/nodes/pve3/partition', { isolated: true });
     await pve.seconds(10);
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu', { vmid: 340 }), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 340 }), 'OK');
     const seen = async (endpoint: number): Promise<boolean> =>
       (await pve.send('GET', '/cluster/resources?type=vm', {}, endpoint))
         .rows()

@@ -25,8 +25,8 @@ describe('simulated guests come and go', () => {
     assert.match(upid, /^UPID:pve1:[0-9A-F]{8}:[0-9A-F]{8}:[0-9A-F]{8}:qmcreate:300:root@pam!console:$/);
     assert.equal((await pve.taskStatus(upid)).status, 'running');
     assert.equal((await pve.guest(300))?.lock, 'create');
-    assert.equal(await pve.endOf(upid), 'OK');
-    const { lock, name, maxcpu, maxmem, maxdisk, status, tags, node } = (await pve.shownGuest(300)) ?? {};
+    assert.equal(await pve.taskResult(upid), 'OK');
+    const { lock, name, maxcpu, maxmem, maxdisk, status, tags, node } = (await pve.refreshedGuest(300)) ?? {};
     assert.deepEqual(
       { lock, name, maxcpu, maxmem, maxdisk, status, tags, node },
       {
@@ -52,7 +52,7 @@ describe('simulated guests come and go', () => {
   });
 
   it('a container is created from a template, its password nowhere to be seen', async () => {
-    const end = await pve.ends('POST', '/nodes/pve2/lxc', {
+    const end = await pve.runTask('POST', '/nodes/pve2/lxc', {
       vmid: 301,
       hostname: 'ct-fresh',
       ostemplate: 'local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst',
@@ -84,19 +84,19 @@ describe('simulated guests come and go', () => {
     await pve.seconds(12);
     assert.equal((await pve.guest(310))?.lock, 'clone');
     assert.ok((await pve.taskLog(upid)).some((line) => /transferred .*\(\d+\.\d\d%\)/.test(line)));
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(310))?.node, 'pve2');
     const source = await pve.row('/nodes/pve1/qemu/900/config');
     const copy = await pve.row('/nodes/pve2/qemu/310/config');
     for (const key of ['net0', 'smbios1', 'vmgenid', 'scsi0']) assert.notEqual(copy[key], source[key], key);
     assert.deepEqual([copy.name, copy.template, copy.memory], ['copy', undefined, source.memory]);
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/900/clone', { newid: 311 }), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/900/clone', { newid: 311 }), 'OK');
     assert.match(
       String((await pve.row('/nodes/pve1/qemu/311/config')).scsi0),
       /^nas:900\/base-900-disk-0\.qcow2\/311\/vm-311-disk-0\.qcow2,/,
     );
     assert.equal(
-      await pve.ends('DELETE', '/nodes/pve1/qemu/900'),
+      await pve.runTask('DELETE', '/nodes/pve1/qemu/900'),
       "base volume 'nas:900/base-900-disk-0.qcow2' is still in use by linked cloned",
     );
   });
@@ -107,7 +107,7 @@ describe('simulated guests come and go', () => {
       'unable to remove VM 105 - used in HA resources and purge parameter not set.',
     ]);
     const upid = String(await pve.accepted('DELETE', '/nodes/pve2/qemu/105', { purge: 1 }));
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal(await pve.guest(105), undefined);
     const ha = await pve.rows('/cluster/ha/resources');
     assert.equal(
@@ -119,7 +119,7 @@ describe('simulated guests come and go', () => {
       500,
       "Configuration file 'nodes/pve2/qemu-server/105.conf' does not exist",
     ]);
-    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu', { vmid: 105 }), 'OK', 'its number is free again');
+    assert.equal(await pve.runTask('POST', '/nodes/pve2/qemu', { vmid: 105 }), 'OK', 'its number is free again');
   });
 
   it('running guests are not destroyed', async () => {
@@ -135,7 +135,7 @@ describe('simulated guests come and go', () => {
 
   it('task logs come in pages', async () => {
     const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 312, full: 1 }));
-    await pve.endOf(upid);
+    await pve.taskResult(upid);
     const all = await pve.taskLog(upid);
     const page = (await pve.send('GET', `${taskPath(upid)}/log?start=2&limit=3`)).json();
     assert.deepEqual(
@@ -150,7 +150,7 @@ describe('simulated guests come and go', () => {
     const path = '/nodes/pve1/qemu/103';
     await pve.accepted('PUT', `${path}/config`, { tags: 'later' });
     const request = { newid: 351, full: 1, snapname: 'before-upgrade' };
-    assert.equal(await pve.ends('POST', `${path}/clone`, request), 'OK');
+    assert.equal(await pve.runTask('POST', `${path}/clone`, request), 'OK');
     const copy = await pve.row('/nodes/pve1/qemu/351/config');
     const then = await pve.row(`${path}/config?snapshot=before-upgrade`);
     assert.notEqual(then.tags, 'later');
@@ -166,13 +166,13 @@ describe('simulated guests come and go', () => {
       500,
       'Cannot do full clones on a running container without snapshots',
     ]);
-    assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/shutdown'), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve3/lxc/250/status/shutdown'), 'OK');
     const upid = String(
       await pve.accepted('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, hostname: 'twin', full: 1 }),
     );
     assert.match(upid, /:vzclone:250:/);
     assert.deepEqual([(await pve.guest(250))?.lock, (await pve.guest(350))?.lock], ['disk', 'create']);
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(250))?.lock, undefined);
     const source = await pve.row('/nodes/pve3/lxc/250/config');
     const copy = await pve.row('/nodes/pve3/lxc/350/config');
@@ -188,16 +188,16 @@ describe('simulated guests come and go', () => {
     const left = async (): Promise<number> =>
       (await pve.rows('/nodes/pve1/storage/nas/content?vmid=150')).length;
     assert.equal(await left(), 1);
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/150'), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/150'), 'OK');
     assert.equal(await left(), 1);
-    await pve.ends('POST', '/nodes/pve1/qemu', { vmid: 150 });
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/150', { 'destroy-unreferenced-disks': 1 }), 'OK');
+    await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 150 });
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/150', { 'destroy-unreferenced-disks': 1 }), 'OK');
     assert.equal(await left(), 0);
     assert.equal(volumes.ofGuest(150).length, 0);
   });
 
   it('cloud-init: a copy of a template has a drive of its own, a new machine gets one where it is asked for', async () => {
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/900/clone', { newid: 360, full: 0 }), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/900/clone', { newid: 360, full: 0 }), 'OK');
     await pve.accepted('PUT', '/nodes/pve1/qemu/360/config', {
       ciuser: 'ops',
       sshkeys: encodeURIComponent('ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ ops@desk'),
@@ -210,12 +210,12 @@ describe('simulated guests come and go', () => {
       'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ ops@desk',
     );
     assert.equal(
-      await pve.ends('POST', '/nodes/pve1/qemu', { vmid: 361, ide2: 'local-zfs:cloudinit' }),
+      await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 361, ide2: 'local-zfs:cloudinit' }),
       'OK',
     );
     const [drive] = await pve.rows('/nodes/pve1/storage/local-zfs/content?vmid=361');
     assert.equal(drive?.volid, 'local-zfs:vm-361-cloudinit');
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/361'), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/361'), 'OK');
     assert.equal((await pve.rows('/nodes/pve1/storage/local-zfs/content?vmid=361')).length, 0);
   });
 

@@ -29,7 +29,7 @@ describe('simulated calls for HA-managed guests', () => {
 
   it('refuses a backup in stop mode', async () => {
     assert.equal(
-      await pve.ends('POST', `/nodes/${node}/vzdump`, { vmid, storage: 'local', mode: 'stop' }),
+      await pve.runTask('POST', `/nodes/${node}/vzdump`, { vmid, storage: 'local', mode: 'stop' }),
       'job errors',
     );
   });
@@ -37,7 +37,7 @@ describe('simulated calls for HA-managed guests', () => {
   it('accepts a shutdown while HA is frozen and never carries it out', async () => {
     await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' });
     await pve.seconds(40);
-    assert.equal(await pve.ends('POST', `${guest}/status/shutdown`), 'OK');
+    assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
     await pve.seconds(40);
     await pve.accepted('POST', '/cluster/ha/status/arm-ha');
     await pve.seconds(60);
@@ -47,11 +47,11 @@ describe('simulated calls for HA-managed guests', () => {
 
   it('goes to error after failed starts and then fails every order', async () => {
     await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { max_restart: 1, max_relocate: 0 });
-    assert.equal(await pve.ends('POST', `${guest}/status/shutdown`), 'OK');
+    assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
     await pve.seconds(50);
     const error = "volume 'local:iso/missing.iso' does not exist";
     await pve.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid, error });
-    assert.equal(await pve.ends('POST', `${guest}/status/start`), 'OK');
+    assert.equal(await pve.runTask('POST', `${guest}/status/start`), 'OK');
     await pve.seconds(120);
     assert.equal((await service())?.state, 'error');
     const starts = await pve.rows(`/nodes/${node}/tasks?vmid=${vmid}&typefilter=qmstart&errors=1`);
@@ -63,7 +63,7 @@ describe('simulated calls for HA-managed guests', () => {
       ],
     );
     for (const action of ['start', 'stop'])
-      assert.match(await pve.ends('POST', `${guest}/status/${action}`), /exit code 255$/);
+      assert.match(await pve.runTask('POST', `${guest}/status/${action}`), /exit code 255$/);
   });
 
   it('reports ignored before the manager has dropped the resource', async () => {

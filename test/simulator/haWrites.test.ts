@@ -113,8 +113,8 @@ describe('simulated HA resources are written to', () => {
     await pve.accepted('POST', '/nodes/px-04/lxc/2010/status/stop');
     await pve.accepted('POST', '/nodes/px-03/qemu/1051/status/stop');
     await pve.seconds(60);
-    assert.equal(await pve.ends('DELETE', '/nodes/px-04/lxc/2010', { purge: 1 }), 'OK');
-    assert.equal(await pve.ends('DELETE', '/nodes/px-03/qemu/1051', { purge: 1 }), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/px-04/lxc/2010', { purge: 1 }), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/px-03/qemu/1051', { purge: 1 }), 'OK');
     const rules = await pve.rows('/cluster/ha/rules');
     assert.equal(rules.find(({ rule }) => rule === 'shop-with-cache')?.resources, 'vm:1020');
     assert.equal(

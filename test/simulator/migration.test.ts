@@ -20,7 +20,7 @@ describe('simulated migrations', () => {
       500,
       'VM is locked (migrate)',
     ]);
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     const after = await pve.row('/nodes/pve1/qemu/110/status/current');
     assert.deepEqual([after.status, after.lock], ['running', undefined]);
     assert.equal((await pve.rows('/nodes/pve1/storage/local-zfs/content?vmid=110')).length, 1);
@@ -40,7 +40,7 @@ describe('simulated migrations', () => {
     );
     await pve.seconds(5);
     await pve.accepted('DELETE', `/nodes/pve2/tasks/${encodeURIComponent(upid)}`);
-    assert.equal(await pve.endOf(upid), 'migration problems');
+    assert.equal(await pve.taskResult(upid), 'migration problems');
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', undefined]);
   });
@@ -50,7 +50,7 @@ describe('simulated migrations', () => {
     const upid = String(
       await pve.accepted('POST', '/nodes/pve3/lxc/250/migrate', { target: 'pve1', restart: 1 }),
     );
-    assert.equal(await pve.endOf(upid), 'migration problems');
+    assert.equal(await pve.taskResult(upid), 'migration problems');
     const log = await pve.taskLog(upid);
     assert.equal(
       log[log.findIndex((line) => line.includes(' ERROR: ')) - 1],
@@ -64,7 +64,7 @@ describe('simulated migrations', () => {
   it('a live migration to a node without the bridge leaves the VM running on the source', async () => {
     pve.simulator.world.cluster('lab').world.bridgeNodes.set('vmbr0', ['pve2']);
     const request = { target: 'pve1', online: 1, 'with-local-disks': 1 };
-    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/migrate', request), 'migration problems');
+    assert.equal(await pve.runTask('POST', '/nodes/pve2/qemu/110/migrate', request), 'migration problems');
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', undefined]);
   });
@@ -77,7 +77,7 @@ describe('simulated migrations', () => {
     );
     await pve.seconds(30);
     world.bridgeNodes.set('vmbr1', []);
-    await pve.ends('POST', '/nodes/pve1/lxc/400/migrate', { target: 'pve3', restart: 1 });
+    await pve.runTask('POST', '/nodes/pve1/lxc/400/migrate', { target: 'pve3', restart: 1 });
     const state = async (): Promise<unknown> => (await pve.guest(400))?.hastate;
     for (let round = 0; round < 60 && (await state()) !== 'error'; round += 1) await pve.seconds(10);
     assert.equal(await state(), 'error');
@@ -96,7 +96,7 @@ describe('simulated migrations', () => {
     );
     await pve.seconds(7);
     assert.equal((await pve.row('/nodes/pve3/lxc/250/status/current')).status, 'stopped');
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.row('/nodes/pve1/lxc/250/status/current')).status, 'running');
   });
 
@@ -105,7 +105,7 @@ describe('simulated migrations', () => {
       await pve.accepted('POST', '/nodes/pve2/qemu/102/migrate', { target: 'pve1', online: 1 }),
     );
     assert.match(upid, /:hamigrate:102:/);
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(102))?.node, 'pve2', 'it follows in its own time');
     await pve.seconds(90);
     assert.equal((await pve.guest(102))?.node, 'pve1');
@@ -120,7 +120,7 @@ describe('simulated migrations', () => {
       }),
     );
     await pve.admin('/nodes/pve3/power', { on: false });
-    assert.equal(await pve.endOf(upid), 'migration problems');
+    assert.equal(await pve.taskResult(upid), 'migration problems');
     assert.equal((await pve.row('/nodes/pve2/qemu/110/status/current')).status, 'running');
   });
 
@@ -128,18 +128,18 @@ describe('simulated migrations', () => {
     await pve.admin('/storages/local-zfs/room', { node: 'pve3', freeBytes: 1024 ** 3 });
     const request = { target: 'pve3', online: 1, 'with-local-disks': 1 };
     const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/110/migrate', request));
-    assert.equal(await pve.endOf(upid), 'migration aborted');
+    assert.equal(await pve.taskResult(upid), 'migration aborted');
     assert.match(
       (await pve.taskLog(upid)).join('\n'),
       /'local-zfs' on 'pve3' failed - No space left on device/,
     );
     await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { memory: 900_000 });
     assert.equal(
-      await pve.ends('POST', '/nodes/pve1/qemu/150/migrate', { target: 'pve2' }),
+      await pve.runTask('POST', '/nodes/pve1/qemu/150/migrate', { target: 'pve2' }),
       'migration aborted',
     );
     await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { delete: 'ide2' });
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/150/migrate', { target: 'pve2' }), 'OK');
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/migrate', { target: 'pve2' }), 'OK');
   });
 
   it('HA brings a machine back from a node that its group forbids', async () => {
@@ -162,7 +162,7 @@ describe('simulated migrations', () => {
       running = active.find(({ type }) => type === 'qmigrate');
     }
     await pve.accepted('DELETE', `/nodes/pve2/tasks/${encodeURIComponent(String(running.upid))}`);
-    assert.equal(await pve.endOf(String(running.upid)), 'migration problems');
+    assert.equal(await pve.taskResult(String(running.upid)), 'migration problems');
     await pve.seconds(60);
     const { node, status, hastate } = (await pve.guest(102)) ?? {};
     assert.deepEqual([node, status, hastate], ['pve2', 'running', 'started']);
@@ -171,7 +171,7 @@ describe('simulated migrations', () => {
   it('a machine that does not start ends in error, with the reason in its tasks, and comes back', async () => {
     const reason = 'start failed: QEMU exited with code 1';
     await pve.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 105, error: reason });
-    await pve.ends('POST', '/nodes/pve2/qemu/105/status/start');
+    await pve.runTask('POST', '/nodes/pve2/qemu/105/status/start');
     const state = async (): Promise<unknown> => (await pve.guest(105))?.hastate;
     for (let round = 0; round < 60 && (await state()) !== 'error'; round += 1) await pve.seconds(10);
     assert.equal(await state(), 'error');

@@ -6,7 +6,7 @@ import { type CallOptions, type CallResult, call } from './support/call.ts';
 import { knownDifferences } from './support/knownDifferences.ts';
 import { passTime } from './support/passTime.ts';
 import { shapeDifferences, shapeOf } from './support/shape.ts';
-import { lonelyNode, testlab } from './support/testlab.ts';
+import { standaloneNode, testlab } from './support/testlab.ts';
 
 /** A call to a real cluster and its answer, one row of each kind. */
 interface Recording {
@@ -50,16 +50,16 @@ describe('answers as a real cluster gives them', () => {
     simulator = await startSimulator({
       clock,
       calm: true,
-      specs: [testlab, lonelyNode],
+      specs: [testlab, standaloneNode],
       listenersPerCluster: 3,
     });
     [lab, lone] = simulator.clusters as [SimulatedCluster, SimulatedCluster];
-    const made = await admin('/clusters/testlab/tokens', {
+    const created = await admin('/clusters/testlab/tokens', {
       action: 'set',
       id: 'auditor@pve!read',
       permissions: [{ path: '/', privileges: auditor }],
     });
-    auditToken = String((JSON.parse(made.body) as { token: string }).token);
+    auditToken = String((JSON.parse(created.body) as { token: string }).token);
     // Something that a token did, for the lists of tasks.
     await ask(lab, 0, { method: 'POST', path: '/nodes/pve1/qemu/131/status/stop' });
     await ask(lone, 0, { method: 'POST', path: '/nodes/pve4/qemu/101/status/stop' });
@@ -95,7 +95,7 @@ describe('answers as a real cluster gives them', () => {
   }
 
   /** Calls that were not made with a good token and a form. */
-  const otherwise: Readonly<Record<string, () => CallOptions>> = {
+  const specialCalls: Readonly<Record<string, () => CallOptions>> = {
     'no-ticket': () => ({ headers: {} }),
     'bad-token': () => ({ headers: { authorization: 'PVEAPIToken=auditor@pve!read=wrong' } }),
     permission: () => ({ headers: { authorization: `PVEAPIToken=${auditToken}` } }),
@@ -113,8 +113,8 @@ describe('answers as a real cluster gives them', () => {
       return { body: new URLSearchParams({ username, password }).toString() };
     }
     const [, special] = /^(?:pve8-)?(?:error|write)-(?:create-)?(.+)$/.exec(name) ?? [];
-    const made = otherwise[special ?? '']?.();
-    if (made !== undefined) return made;
+    const created = specialCalls[special ?? '']?.();
+    if (created !== undefined) return created;
     return scene === 'quiet' && method === 'GET'
       ? { headers: { authorization: `PVEAPIToken=${auditToken}` } }
       : {};
@@ -219,8 +219,8 @@ describe('answers as a real cluster gives them', () => {
 
 function differences({ status, reason = 'OK', answer }: Recording, result: CallResult): string[] {
   const found: string[] = [];
-  const compare = (what: string, expected: unknown, got: unknown): void => {
-    const [one, other] = [expected, got].map((value) => steady(JSON.stringify(value) ?? 'nothing'));
+  const compare = (what: string, expected: unknown, actual: unknown): void => {
+    const [one, other] = [expected, actual].map((value) => normalize(JSON.stringify(value) ?? 'nothing'));
     if (one !== other) found.push(`${what}: ${other} in place of ${one}`);
   };
   compare('status', status, result.status);
@@ -237,7 +237,7 @@ function differences({ status, reason = 'OK', answer }: Recording, result: CallR
 }
 
 /** Process numbers differ from call to call. */
-function steady(text: string): string {
+function normalize(text: string): string {
   return text.replace(/\.tmp\.\d+/g, '.tmp.N');
 }
 

@@ -28,8 +28,8 @@ describe('room on ZFS', () => {
   it('is reserved for the disks of machines, also when they grow', () => {
     const volumes = pool({});
     assert.throws(() => volumes.allocate('pve1', 'zfs', disk('qemu', 200)), StorageError);
-    const made = volumes.allocate('pve1', 'zfs', disk('qemu', 40));
-    assert.throws(() => volumes.resize(made, 200 * gib), /out of space/);
+    const created = volumes.allocate('pve1', 'zfs', disk('qemu', 40));
+    assert.throws(() => volumes.resize(created, 200 * gib), /out of space/);
     assert.equal(volumes.freeBytes('pve1', 'zfs'), 60 * gib);
   });
 
@@ -38,9 +38,9 @@ describe('room on ZFS', () => {
       [pool({ sparse: 1 }), 'qemu'],
       [pool({}), 'lxc'],
     ] as const) {
-      const made = volumes.allocate('pve1', 'zfs', disk(type, 200));
-      volumes.resize(made, 500 * gib);
-      assert.equal(made.sizeBytes, 500 * gib);
+      const created = volumes.allocate('pve1', 'zfs', disk(type, 200));
+      volumes.resize(created, 500 * gib);
+      assert.equal(created.sizeBytes, 500 * gib);
       assert.ok(volumes.freeBytes('pve1', 'zfs') > 90 * gib);
     }
   });

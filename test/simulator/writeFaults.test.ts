@@ -18,16 +18,16 @@ describe('simulated writes go wrong on demand', () => {
       times: 1,
     });
     const upid = String(await pve.accepted('POST', clone, { newid: 300, full: 1 }));
-    assert.equal(await pve.endOf(upid), 'clone failed: copy failed');
+    assert.equal(await pve.taskResult(upid), 'clone failed: copy failed');
     assert.equal((await pve.taskLog(upid)).at(-1), 'TASK ERROR: clone failed: copy failed');
     assert.equal(await pve.guest(300), undefined);
     assert.equal((await pve.rows('/nodes/pve1/storage/nas/content?vmid=300')).length, 0);
-    assert.equal(await pve.ends('POST', clone, { newid: 300, full: 1 }), 'OK', 'it hits as often as asked');
+    assert.equal(await pve.runTask('POST', clone, { newid: 300, full: 1 }), 'OK', 'it hits as often as asked');
   });
 
   it('a destroy that fails halfway leaves a guest without disks that says so', async () => {
     await pve.admin('/tasks/fault', { kind: 'fail', vmid: 150 });
-    const end = await pve.ends('DELETE', '/nodes/pve1/qemu/150');
+    const end = await pve.runTask('DELETE', '/nodes/pve1/qemu/150');
     assert.notEqual(end, 'OK');
     assert.equal((await pve.guest(150))?.lock, 'destroyed');
     assert.deepEqual(Object.keys(await pve.row('/nodes/pve1/qemu/150/config')), ['lock', 'digest']);
@@ -41,13 +41,13 @@ describe('simulated writes go wrong on demand', () => {
     await pve.seconds(60);
     assert.equal((await pve.taskStatus(upid)).exitstatus, 'OK');
     await pve.admin('/tasks/faults/clear', {});
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/301'), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/301'), 'OK');
   });
 
   it('a task can end with warnings', async () => {
     await pve.admin('/tasks/fault', { kind: 'warn', error: 'disk is nearly full', times: 1 });
     const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu', { vmid: 305 }));
-    assert.equal(await pve.endOf(upid), 'WARNINGS: 1');
+    assert.equal(await pve.taskResult(upid), 'WARNINGS: 1');
     assert.deepEqual((await pve.taskLog(upid)).slice(-2), ['WARN: disk is nearly full', 'TASK WARNINGS: 1']);
     assert.equal((await pve.guest(305))?.lock, undefined);
   });
@@ -62,7 +62,7 @@ describe('simulated writes go wrong on demand', () => {
     const [row] = await pve.rows('/cluster/log?max=1');
     const upid = /^starting task (UPID:pve1:.*:qmdestroy:150:.*)$/.exec(String(row?.msg))?.[1] ?? '';
     assert.equal((await pve.taskStatus(upid)).status, 'running');
-    assert.equal(await pve.endOf(upid), 'OK');
+    assert.equal(await pve.taskResult(upid), 'OK');
     await pve.seconds(10);
     assert.deepEqual((await rejected).slice(0, 2), [
       500,
@@ -111,7 +111,7 @@ describe('simulated writes go wrong on demand', () => {
       assert.equal((await pve.row('/nodes/pve1/qemu/150/config')).cores, 7, 'reading works');
       const [task] = await pve.rows('/nodes/pve1/tasks?vmid=302&source=all');
       assert.equal(task?.type, 'qmcreate');
-      assert.equal(await pve.endOf(String(task?.upid)), 'OK');
+      assert.equal(await pve.taskResult(String(task?.upid)), 'OK');
       await pve.admin('/fault', { kind: 'none' });
       assert.equal((await pve.guest(302))?.status, 'stopped');
     });
@@ -127,7 +127,7 @@ describe('simulated writes go wrong on demand', () => {
     );
     assert.equal(Number(row?.maxdisk) - Number(row?.disk), free);
     assert.equal(
-      await pve.ends('POST', '/nodes/pve1/qemu', { vmid: 303, scsi0: 'local-zfs:4', scsi1: 'local-zfs:4' }),
+      await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 303, scsi0: 'local-zfs:4', scsi1: 'local-zfs:4' }),
       "unable to create VM 303 - zfs error: cannot create 'rpool/data/vm-303-disk-1': out of space",
     );
     assert.equal(await pve.guest(303), undefined);
@@ -138,11 +138,11 @@ describe('simulated writes go wrong on demand', () => {
     );
     await pve.admin('/storages/nas/room', { freeBytes: 8 * 1024 ** 2 });
     assert.match(
-      await pve.ends('POST', clone, { newid: 303, full: 1 }),
+      await pve.runTask('POST', clone, { newid: 303, full: 1 }),
       /^clone failed: .*No space left on device$/,
     );
     assert.equal(
-      await pve.ends('POST', clone, { newid: 303, full: 0 }),
+      await pve.runTask('POST', clone, { newid: 303, full: 0 }),
       'OK',
       'a linked clone takes its cloud-init drive only',
     );

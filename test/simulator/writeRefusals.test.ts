@@ -124,11 +124,11 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
 
   it('an image or a template that is not there ends the task, and nothing stays', async () => {
     assert.equal(
-      await pve.ends('POST', create, { vmid: 401, scsi0: 'nas:4', ide2: 'local:iso/none.iso,media=cdrom' }),
+      await pve.runTask('POST', create, { vmid: 401, scsi0: 'nas:4', ide2: 'local:iso/none.iso,media=cdrom' }),
       'unable to create VM 401 - volume local:iso/none.iso does not exist',
     );
     assert.equal(
-      await pve.ends('POST', '/nodes/pve1/lxc', {
+      await pve.runTask('POST', '/nodes/pve1/lxc', {
         vmid: 401,
         ostemplate: 'local:vztmpl/none.tar.zst',
         storage: 'nas',
@@ -142,8 +142,8 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
 
   it('a restricted token gets 403 with what it lacks', async () => {
     const asToken = async (permissions: { path: string; privileges: string[] }[]): Promise<void> => {
-      const made = await pve.admin('/tokens', { action: 'set', id: 'root@pam!narrow', permissions });
-      const { token } = made.json() as unknown as { token: string };
+      const created = await pve.admin('/tokens', { action: 'set', id: 'root@pam!narrow', permissions });
+      const { token } = created.json() as unknown as { token: string };
       pve.headers = { authorization: `PVEAPIToken=${token}` };
     };
     await asToken([{ path: '/vms', privileges: ['VM.Audit'] }]);
@@ -186,7 +186,7 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.match(String(await pve.accepted('POST', create, { vmid: 400 })), /:root@pam!narrow:$/);
     pve.headers = null;
     await pve.seconds(5);
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/400'), 'OK');
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/400'), 'OK');
   });
 
   it('a write with a ticket needs the CSRF header, with it it is done', async () => {
@@ -206,8 +206,8 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
       500,
       'VM is locked (backup)',
     ]);
-    assert.equal(await pve.ends('DELETE', '/nodes/pve1/qemu/150'), 'VM is locked (backup)');
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/150/status/start'), 'VM is locked (backup)');
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/150'), 'VM is locked (backup)');
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/status/start'), 'VM is locked (backup)');
     await pve.admin('/guests/150/lock', { lock: null });
     await pve.admin('/guests/201/lock', { lock: 'snapshot' });
     assert.deepEqual(await pve.rejection('DELETE', '/nodes/pve2/lxc/201', { purge: 1 }), [
@@ -224,14 +224,14 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [500, timeout]);
     const upid = String(await pve.accepted('DELETE', '/nodes/pve1/qemu/150'));
     assert.equal((await pve.taskStatus(upid)).status, 'running');
-    assert.equal(await pve.endOf(upid), timeout, 'what locks in its task fails there');
-    assert.equal(await pve.endOf(first), 'OK');
-    assert.equal((await pve.shownGuest(150))?.name, 'z1');
+    assert.equal(await pve.taskResult(upid), timeout, 'what locks in its task fails there');
+    assert.equal(await pve.taskResult(first), 'OK');
+    assert.equal((await pve.refreshedGuest(150))?.name, 'z1');
     await pve.accepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z2' });
-    const patient = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/status/start'));
-    assert.equal(await pve.endOf(patient), 'OK');
-    assert.deepEqual((await pve.taskLog(patient)).slice(0, 2), ['trying to acquire lock...', ' OK']);
-    assert.equal(await pve.ends('POST', '/nodes/pve1/qemu/150/status/stop'), 'OK');
+    const waiting = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/status/start'));
+    assert.equal(await pve.taskResult(waiting), 'OK');
+    assert.deepEqual((await pve.taskLog(waiting)).slice(0, 2), ['trying to acquire lock...', ' OK']);
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/status/stop'), 'OK');
   });
 
   it('the next free number', async () => {
@@ -264,9 +264,9 @@ describe('simulated writes are refused as Proxmox refuses them', () => {
     ] as const)
       assert.deepEqual(await pve.rejection(method, path, fields), [500, reason], path);
     assert.match((await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }))[1], denied);
-    assert.match(await pve.ends('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
-    assert.match(await pve.ends('DELETE', '/nodes/pve1/qemu/150'), denied);
-    assert.equal(await pve.ends('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
+    assert.match(await pve.runTask('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
+    assert.match(await pve.runTask('DELETE', '/nodes/pve1/qemu/150'), denied);
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
     const { result, durationMs: tookMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
     assert.deepEqual(result, [595, 'Connection timed out']);
     assert.ok(tookMs >= 30_000, 'the first call waits for a connection');

@@ -77,12 +77,12 @@ describe('parameters of simulated writes', () => {
           const base = name.startsWith('net') ? (kind === 'qemu' ? 'virtio' : 'name=eth0') : 'nas:8';
           const rest = name === 'mp[n]' ? ',mp=/srv' : '';
           for (const [option, schema] of Object.entries(options))
-            for (const [value, isRight] of samples(schema)) {
+            for (const [value, isValid] of samples(schema)) {
               if (schema['x-pve-alias'] !== undefined || geometry.test(option)) continue;
               seen += 1;
               const text = option === 'model' ? value : `${base}${rest},${option}=${value}`;
               const wrong = format(text, name);
-              if ((wrong === null) !== isRight) differences.push(`${kind} ${name} ${text}: ${wrong}`);
+              if ((wrong === null) !== isValid) differences.push(`${kind} ${name} ${text}: ${wrong}`);
             }
         }
       }

@@ -19,7 +19,7 @@ const lists = [
 ];
 
 /** What must hold whatever was written. */
-function checkWhole(cluster: ClusterWorld): void {
+function checkInvariants(cluster: ClusterWorld): void {
   for (const guest of cluster.guests.values()) {
     const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
     assert.ok(cluster.guestsByNode.get(node)?.has(guest), `${guest.vmid} is indexed on ${node}`);
@@ -101,11 +101,11 @@ describe('any mix of simulated writes', () => {
         const guests = await pve.rows('/cluster/resources?type=vm');
         await write(random.pick(guests));
         await pve.seconds(random.between(0, 8));
-        checkWhole(world);
+        checkInvariants(world);
         for (const path of lists) {
           const result = await send('GET', path);
-          const isAway = result.status === 595;
-          assert.ok(result.status === 200 || isAway, `${path}: ${result.status} ${result.reason}`);
+          const isOffline = result.status === 595;
+          assert.ok(result.status === 200 || isOffline, `${path}: ${result.status} ${result.reason}`);
         }
       }
       assert.ok(done > 100, `${done} writes were accepted`);

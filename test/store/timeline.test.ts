@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StateChange, ClusterTask } from '../../src/aggregator/history/historyStore.ts';
-import { buildLostNode, buildNode } from '../support/fleetBuilders.ts';
+import { buildOfflineNode, buildNode } from '../support/fleetBuilders.ts';
 import { brief, fleetWith, RecordedFleet } from '../unit/aggregator/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
@@ -40,7 +40,7 @@ const withPve3 = (isOnline: boolean) =>
   fleetWith({
     nodes: ['pve1', 'pve2']
       .map((name) => buildNode(name))
-      .concat(isOnline ? buildNode('pve3') : buildLostNode('pve3', 0)),
+      .concat(isOnline ? buildNode('pve3') : buildOfflineNode('pve3', 0)),
   });
 
 describeOnEngines('timeline', (stores) => {

@@ -3,7 +3,7 @@ import { PveClient } from '../../src/pve/pveClient.ts';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
 
 /** Talks to a simulated cluster directly, past the aggregator. */
-export function clientOf({ url, fingerprint, token }: SimulatedCluster): PveClient {
+export function clusterClient({ url, fingerprint, token }: SimulatedCluster): PveClient {
   return new PveClient({
     origin: url,
     trust: { mode: 'pinned', fingerprint: fingerprint ?? '' },

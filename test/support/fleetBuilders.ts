@@ -35,7 +35,7 @@ import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 /** The moment at which built records were read; the fake clock starts here as well. */
 export const builtAtMs = Date.UTC(2026, 0, 1);
 
-export function buildQuorum(over: Partial<Quorum> = {}): Quorum {
+export function buildQuorum(overrides: Partial<Quorum> = {}): Quorum {
   return {
     state: 'quorate',
     votes: 3,
@@ -52,34 +52,34 @@ export function buildQuorum(over: Partial<Quorum> = {}): Quorum {
       device: '/cluster/config/qdevice',
     },
     views: [],
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildMaster(over: Partial<HaMaster> = {}): HaMaster {
+export function buildMaster(overrides: Partial<HaMaster> = {}): HaMaster {
   return {
     node: 'pve1',
     state: 'active',
     scheduler: 'basic',
     timestampS: builtAtMs / 1000,
     rawStatus: 'pve1 (active, Thu Jan  1 00:00:00 2026)',
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildFencing(over: Partial<HaFencing> = {}): HaFencing {
+export function buildFencing(overrides: Partial<HaFencing> = {}): HaFencing {
   return {
     state: 'armed',
     resourceMode: null,
     rawStatus: 'armed (CRM watchdog active)',
     sinceMs: null,
-    lastArmedMs: over.sinceMs ?? null,
-    ...over,
+    lastArmedMs: overrides.sinceMs ?? null,
+    ...overrides,
   };
 }
 
-export function buildSection(over: Partial<Section> = {}): Section {
-  return { state: 'read', readAtMs: builtAtMs, error: null, droppedRows: 0, ...over };
+export function buildSection(overrides: Partial<Section> = {}): Section {
+  return { state: 'read', readAtMs: builtAtMs, error: null, droppedRows: 0, ...overrides };
 }
 
 export interface ClusterOverrides extends Partial<Omit<Cluster, 'freshness' | 'sections' | 'quorum'>> {
@@ -89,8 +89,8 @@ export interface ClusterOverrides extends Partial<Omit<Cluster, 'freshness' | 's
 }
 
 /** A cluster of three nodes on Proxmox VE 9 that is quorate, fresh and armed. */
-export function buildCluster(key = 'prod', over: ClusterOverrides = {}): Cluster {
-  const { freshness, sections, quorum, ...rest } = over;
+export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cluster {
+  const { freshness, sections, quorum, ...rest } = overrides;
   return {
     id: `cluster:${key}`,
     key,
@@ -147,18 +147,18 @@ export function buildCluster(key = 'prod', over: ClusterOverrides = {}): Cluster
   };
 }
 
-export function buildLrm(over: Partial<Lrm> = {}): Lrm {
+export function buildLrm(overrides: Partial<Lrm> = {}): Lrm {
   return {
     state: 'active',
     watchdog: 'active',
     timestampS: builtAtMs / 1000,
     rawStatus: 'pve1 (active, watchdog active, Thu Jan  1 00:00:00 2026)',
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildNode(name = 'pve1', over: Partial<ClusterNode> = {}): ClusterNode {
-  const cluster = over.cluster ?? 'prod';
+export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): ClusterNode {
+  const cluster = overrides.cluster ?? 'prod';
   return {
     id: `node:${cluster}/${name}`,
     cluster,
@@ -183,15 +183,15 @@ export function buildNode(name = 'pve1', over: Partial<ClusterNode> = {}): Clust
     lostSinceMs: null,
     lastOnlineMs: null,
     storages: null,
-    ...over,
+    ...overrides,
   };
 }
 
 /** A node that membership reports as gone since `lostSinceMs`. */
-export function buildLostNode(
+export function buildOfflineNode(
   name: string,
   lostSinceMs: number,
-  over: Partial<ClusterNode> = {},
+  overrides: Partial<ClusterNode> = {},
 ): ClusterNode {
   return buildNode(name, {
     online: false,
@@ -201,13 +201,13 @@ export function buildLostNode(
     lastOnlineMs: lostSinceMs - 5_000,
     cpuRatio: null,
     memoryBytes: null,
-    ...over,
+    ...overrides,
   });
 }
 
-export function buildResource(vmid = 101, over: Partial<HaResource> = {}): HaResource {
-  const cluster = over.cluster ?? 'prod';
-  const kind = over.kind ?? 'vm';
+export function buildResource(vmid = 101, overrides: Partial<HaResource> = {}): HaResource {
+  const cluster = overrides.cluster ?? 'prod';
+  const kind = overrides.kind ?? 'vm';
   const sid = `${kind}:${vmid}`;
   return {
     id: `ha:${cluster}/${sid}`,
@@ -230,13 +230,13 @@ export function buildResource(vmid = 101, over: Partial<HaResource> = {}): HaRes
     maintenanceNode: null,
     configured: true,
     stateSinceMs: builtAtMs,
-    ...over,
+    ...overrides,
   };
 }
 
 /** A storage that every node has for itself, or all of them share when `node` is `null`. */
-export function buildStorage(name: string, over: Partial<ClusterStorage> = {}): ClusterStorage {
-  const { cluster = 'prod', node = 'pve1' } = over;
+export function buildStorage(name: string, overrides: Partial<ClusterStorage> = {}): ClusterStorage {
+  const { cluster = 'prod', node = 'pve1' } = overrides;
   return {
     id: `storage:${cluster}/${name}${node === null ? '' : `@${node}`}`,
     cluster,
@@ -248,12 +248,12 @@ export function buildStorage(name: string, over: Partial<ClusterStorage> = {}): 
     content: ['images', 'rootdir'],
     usedRatio: 0.4,
     maxBytes: 2 ** 40,
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildGuest(vmid = 101, over: Partial<Guest> = {}): Guest {
-  const cluster = over.cluster ?? 'prod';
+export function buildGuest(vmid = 101, overrides: Partial<Guest> = {}): Guest {
+  const cluster = overrides.cluster ?? 'prod';
   return {
     id: `guest:${cluster}/${vmid}`,
     cluster,
@@ -274,12 +274,12 @@ export function buildGuest(vmid = 101, over: Partial<Guest> = {}): Guest {
     maxMemoryBytes: 4 * 2 ** 30,
     maxDiskBytes: 32 * 2 ** 30,
     ties: buildLocalResources(),
-    ...over,
+    ...overrides,
   };
 }
 
 /** Read, and tied to nothing. */
-export function buildLocalResources(over: Partial<GuestLocalResources> = {}): GuestLocalResources {
+export function buildLocalResources(overrides: Partial<GuestLocalResources> = {}): GuestLocalResources {
   return {
     readAtMs: builtAtMs,
     storages: [],
@@ -288,12 +288,12 @@ export function buildLocalResources(over: Partial<GuestLocalResources> = {}): Gu
     replicatedTo: [],
     isLinkedClone: false,
     hasSnapshot: false,
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildRule(name = 'db-apart', over: Partial<HaRule> = {}): HaRule {
-  const cluster = over.cluster ?? 'prod';
+export function buildRule(name = 'db-apart', overrides: Partial<HaRule> = {}): HaRule {
+  const cluster = overrides.cluster ?? 'prod';
   return {
     id: `rule:${cluster}/${name}`,
     cluster,
@@ -310,7 +310,7 @@ export function buildRule(name = 'db-apart', over: Partial<HaRule> = {}): HaRule
     errors: {},
     fromGroup: null,
     digest: null,
-    ...over,
+    ...overrides,
   };
 }
 
@@ -325,8 +325,8 @@ export function buildNodeRule(name: string, nodes: readonly string[], resources:
   });
 }
 
-export function buildGroup(name = 'db', over: Partial<HaGroup> = {}): HaGroup {
-  const cluster = over.cluster ?? 'prod';
+export function buildGroup(name = 'db', overrides: Partial<HaGroup> = {}): HaGroup {
+  const cluster = overrides.cluster ?? 'prod';
   return {
     id: `group:${cluster}/${name}`,
     cluster,
@@ -339,11 +339,11 @@ export function buildGroup(name = 'db', over: Partial<HaGroup> = {}): HaGroup {
     nofailback: false,
     comment: null,
     digest: null,
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildError(over: Partial<FleetError> = {}): FleetError {
+export function buildError(overrides: Partial<FleetError> = {}): FleetError {
   return {
     code: 'timeout',
     message: 'no answer within 5 s',
@@ -353,11 +353,11 @@ export function buildError(over: Partial<FleetError> = {}): FleetError {
     retryAfterS: null,
     certificate: null,
     expectedFingerprint: null,
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildDetail(over: Partial<GuestDetail> = {}): GuestDetail {
+export function buildDetail(overrides: Partial<GuestDetail> = {}): GuestDetail {
   return {
     serverTimeMs: builtAtMs,
     cluster: 'prod',
@@ -386,14 +386,14 @@ export function buildDetail(over: Partial<GuestDetail> = {}): GuestDetail {
     load: [],
     loadTimeframe: 'hour',
     loadError: null,
-    ...over,
+    ...overrides,
   };
 }
 
 /** An event of `prod`: a node that left the membership. */
-export function buildEvent(over: Partial<FleetEvent> = {}): FleetEvent {
-  const subject = over.subject ?? 'node:pve3';
-  const atMs = over.atMs ?? builtAtMs;
+export function buildEvent(overrides: Partial<FleetEvent> = {}): FleetEvent {
+  const subject = overrides.subject ?? 'node:pve3';
+  const atMs = overrides.atMs ?? builtAtMs;
   return {
     id: `prod/${subject}#${atMs}`,
     cluster: 'prod',
@@ -410,11 +410,11 @@ export function buildEvent(over: Partial<FleetEvent> = {}): FleetEvent {
     node: 'pve3',
     detail: null,
     user: null,
-    ...over,
+    ...overrides,
   };
 }
 
-export function buildEvents(events: readonly FleetEvent[], over: Partial<FleetEvents> = {}): FleetEvents {
+export function buildEvents(events: readonly FleetEvent[], overrides: Partial<FleetEvents> = {}): FleetEvents {
   return {
     serverTimeMs: builtAtMs,
     kept: 'store',
@@ -424,16 +424,16 @@ export function buildEvents(events: readonly FleetEvent[], over: Partial<FleetEv
     notice: null,
     events: [...events],
     next: null,
-    ...over,
+    ...overrides,
   };
 }
 
 /** A small healthy cluster: three nodes, two HA resources, three guests of which one is not in HA, one rule. */
-export function buildFleet(key = 'prod', over: ClusterOverrides = {}): FleetRecords {
+export function buildFleet(key = 'prod', overrides: ClusterOverrides = {}): FleetRecords {
   const inCluster = { cluster: key };
   return {
     ...emptyRecords(),
-    clusters: [buildCluster(key, over)],
+    clusters: [buildCluster(key, overrides)],
     nodes: ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name, inCluster)),
     resources: [buildResource(101, inCluster), buildResource(102, { ...inCluster, node: 'pve2' })],
     guests: [
@@ -460,7 +460,7 @@ export function joinFleets(...fleets: readonly FleetRecords[]): FleetRecords {
 
 export function buildSnapshot(
   records: Partial<FleetRecords>,
-  over: Partial<FleetSnapshot> = {},
+  overrides: Partial<FleetSnapshot> = {},
 ): FleetSnapshot {
   return {
     ...emptyRecords(),
@@ -470,7 +470,7 @@ export function buildSnapshot(
     seq: 1,
     serverTimeMs: builtAtMs,
     aggregatorVersion: '0.1.0',
-    ...over,
+    ...overrides,
   };
 }
 
@@ -478,7 +478,7 @@ export function buildDelta(
   seq: number,
   upserted: Partial<FleetRecords>,
   removed: string[] = [],
-  over: Partial<FleetDelta> = {},
+  overrides: Partial<FleetDelta> = {},
 ): FleetDelta {
   return {
     schemaVersion: fleetSchemaVersion,
@@ -487,7 +487,7 @@ export function buildDelta(
     serverTimeMs: builtAtMs,
     upserted: { ...emptyRecords(), ...upserted },
     removed,
-    ...over,
+    ...overrides,
   };
 }
 
@@ -503,7 +503,7 @@ export class FakeConnection implements FleetConnection {
   detail: () => Promise<GuestDetail> = async () => buildDetail();
   timeline: (query: EventsQuery) => Promise<FleetEvents> = async () => buildEvents([]);
   /** What is read by its path; throws for what there is not. */
-  answers: (path: string, query: Readonly<Record<string, string>>) => unknown = (path) => {
+  responder: (path: string, query: Readonly<Record<string, string>>) => unknown = (path) => {
     throw new Error(`${path} is not there`);
   };
   #seq = 1;
@@ -553,7 +553,7 @@ export class FakeConnection implements FleetConnection {
     params: Readonly<Record<string, string | number>> = {},
     query: Readonly<Record<string, string>> = {},
   ): Promise<z.output<Reply>> {
-    return reply.parse(this.answers(routePath(path, params), query));
+    return reply.parse(this.responder(routePath(path, params), query));
   }
 
   addresses(): Promise<ClusterAddresses> {
@@ -574,6 +574,6 @@ export class FakeConnection implements FleetConnection {
 }
 
 /** What one node says of quorum. */
-export function buildView(node: string, quorate: boolean, atMs: number): Cluster['quorum']['views'][number] {
+export function buildQuorumView(node: string, quorate: boolean, atMs: number): Cluster['quorum']['views'][number] {
   return { endpoint: node, node, quorate, atMs, error: null };
 }

@@ -4,12 +4,12 @@ import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { healthyLists } from '../unit/aggregator/collect/harness.ts';
 
 /** What a node that dies in some way makes of a call: an HTTP status, silence, or the usual answer. */
-export type Death = (path: string) => number | 'silent' | 'usual';
+export type FailureMode = (path: string) => number | 'silent' | 'usual';
 
 /** A node of a healthy cluster over a real socket, until it dies. */
-export class PlayedNode {
+export class FakeNode {
   /** Set, it answers in this way from now on. */
-  death: Death | null = null;
+  failureMode: FailureMode | null = null;
   readonly #name: string;
   readonly #server: http.Server;
 
@@ -31,7 +31,7 @@ export class PlayedNode {
 
   #answer(url: string, reply: http.ServerResponse): void {
     const path = url.replace('/api2/json', '').replace(/\?.*/, '');
-    const outcome = this.death?.(path) ?? 'usual';
+    const outcome = this.failureMode?.(path) ?? 'usual';
     if (outcome === 'silent') return;
     const data = this.#lists()[path];
     const [status, reason] =

@@ -7,10 +7,10 @@ export function putGuest(
   cluster: ClusterWorld,
   spec: Partial<GuestSpec> & Pick<GuestSpec, 'vmid' | 'node'>,
 ): GuestWorld {
-  const whole = { name: `g-${spec.vmid}`, storage: 'nas', memoryGib: 0.5, diskGib: 1, ...spec };
-  const guest = buildGuest(whole, cluster, createRandom(spec.vmid), Date.now());
+  const complete = { name: `g-${spec.vmid}`, storage: 'nas', memoryGib: 0.5, diskGib: 1, ...spec };
+  const guest = buildGuest(complete, cluster, createRandom(spec.vmid), Date.now());
   cluster.guests.set(guest.vmid, guest);
-  moveGuest(cluster, guest, whole.node);
-  if (whole.ha !== undefined) cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...whole.ha });
+  moveGuest(cluster, guest, complete.node);
+  if (complete.ha !== undefined) cluster.store.resources.set(sidOf(guest), { sid: sidOf(guest), ...complete.ha });
   return guest;
 }

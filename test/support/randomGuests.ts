@@ -31,7 +31,7 @@ export interface KnownGuest {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** How often a value is one that people write by mistake. */
-const slips = 0.03;
+const mistakeRate = 0.03;
 
 /** Makes guests for documents: every field that documents know, mostly right, now and then slightly wrong. */
 export class RandomGuests {
@@ -58,8 +58,8 @@ export class RandomGuests {
   }
 
   /** One of the right values, or now and then one of the wrong ones. */
-  #value(right: readonly unknown[], wrong: readonly unknown[] = []): unknown {
-    return this.#pick(wrong.length > 0 && this.#maybe(slips) ? wrong : right);
+  #value(valid: readonly unknown[], invalid: readonly unknown[] = []): unknown {
+    return this.#pick(invalid.length > 0 && this.#maybe(mistakeRate) ? invalid : valid);
   }
 
   /** Each field by its chance. */

@@ -11,7 +11,7 @@ import { FakeClock } from './fakeClock.ts';
 
 type TableId = HaRecordTableId | 'findings';
 
-export interface WholeHaStatus {
+export interface FullHaStatus {
   readonly header: HaStatusHeader;
   readonly tables: Readonly<Record<TableId, TableModel>>;
   readonly more: boolean;
@@ -23,7 +23,7 @@ export interface HaStatusChange {
 }
 
 /** The HA status page with what its host sends, sorted by table. */
-export class ShownHaStatus {
+export class HaStatusHarness {
   readonly page: ConsolePage;
   readonly #model: FleetModel;
   readonly #changes = new PageChanges();
@@ -41,7 +41,7 @@ export class ShownHaStatus {
   }
 
   /** What a page gets that was opened just now. */
-  whole(nowMs: number): WholeHaStatus {
+  whole(nowMs: number): FullHaStatus {
     this.#changes.forget();
     const sent = this.send(nowMs);
     assert.ok(sent);

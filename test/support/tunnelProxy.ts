@@ -9,7 +9,7 @@ export class TunnelProxy {
   /** What it says in place of opening a tunnel. */
   rejection: string | null = null;
   /** Everything that clients sent through tunnels. */
-  passed = '';
+  tunneledData = '';
   readonly #sockets = new Set<Duplex>();
   readonly #server = http.createServer().on('connect', ({ url = '', headers }, client) => {
     this.requests.push({ target: url, authorization: headers['proxy-authorization'] });
@@ -21,7 +21,7 @@ export class TunnelProxy {
     const server = net.connect(Number(url.slice(url.lastIndexOf(':') + 1)), '127.0.0.1', () => {
       client.write('HTTP/1.1 200 Connection established\r\n\r\n');
       client.on('data', (chunk: Buffer) => {
-        this.passed += chunk.toString('latin1');
+        this.tunneledData += chunk.toString('latin1');
       });
       client.pipe(server).pipe(client);
     });

@@ -3,7 +3,7 @@ import { findDuplicates, fingerprintCluster } from '../../src/aggregator/model/d
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 import {
   CollectedCluster,
   FakeProxmox,
@@ -42,7 +42,7 @@ async function screenOf(answers: Lists, ...others: readonly FakeProxmox[]) {
       const { label = '', description = '' } = tree.row(child) ?? {};
       return [`${label} | ${description}`, ...say(child)];
     });
-  const page = new ShownHaStatus(model, id).whole(clock.now());
+  const page = new HaStatusHarness(model, id).whole(clock.now());
   return {
     model,
     rows: say(null),

@@ -129,7 +129,7 @@ describe('capacity, task and guest pages in a browser', function () {
         guests: [buildGuest(101, { name: 'db' })],
       },
     });
-    only(bench).answers = (path) => answers[path] ?? assert.fail(path);
+    only(bench).responder = (path) => answers[path] ?? assert.fail(path);
     only(bench).detail = async () => buildDetail({ vmid: 101 });
     const { model, clock } = bench;
     const page = openKind(about, { model, clock, run: async () => undefined, copy: async () => undefined });

@@ -11,14 +11,14 @@ import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -35,7 +35,7 @@ describe('countdowns on the HA status page', function () {
    */
   const showAt = async (seconds: number): Promise<void> => {
     const nowMs = builtAtMs + seconds * 1000;
-    await shown.post(new ShownHaStatus(model, 'cluster:c0.prod').send(nowMs));
+    await shown.post(new HaStatusHarness(model, 'cluster:c0.prod').send(nowMs));
   };
   const row = (name: string) => shown.page.locator(`#nodes tr[data-id="node:c0.prod/${name}"]`);
 
@@ -45,9 +45,9 @@ describe('countdowns on the HA status page', function () {
       clusters: [buildCluster('prod', { freshness: { intervalMs: 600_000 } })],
       nodes: [
         buildNode('pve1'),
-        buildLostNode('pve2', builtAtMs),
-        buildLostNode(hostile, builtAtMs - 30_000, { lastOnlineMs: null }),
-        buildLostNode('pve4', builtAtMs),
+        buildOfflineNode('pve2', builtAtMs),
+        buildOfflineNode(hostile, builtAtMs - 30_000, { lastOnlineMs: null }),
+        buildOfflineNode('pve4', builtAtMs),
       ],
       guests: [buildGuest(300, { node: 'pve4', haManaged: 'notManaged' })],
       resources: [buildResource(101, { node: 'pve2' }), buildResource(102, { node: hostile })],

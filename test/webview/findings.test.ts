@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { FindingsWatch } from '../../src/domain/prediction/findingsWatch.ts';
+import { FindingsMonitor } from '../../src/domain/prediction/findingsWatch.ts';
 import { checkMessages } from '../../src/ha/checks/checkMessages.ts';
 import { haDocumentMessages } from '../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
@@ -16,7 +16,7 @@ import {
   FakeConnection,
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -51,9 +51,9 @@ describe('findings on the HA status page in a browser', function () {
     const model = new FleetModel(clock);
     const connection = new FakeConnection(records);
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-    const watch = isChecked ? new FindingsWatch(model, clock, () => 1_800_000) : null;
+    const watch = isChecked ? new FindingsMonitor(model, clock, () => 1_800_000) : null;
     await clock.advance(2_500);
-    await shown.post(new ShownHaStatus(model, 'cluster:c0.prod').send(clock.now()));
+    await shown.post(new HaStatusHarness(model, 'cluster:c0.prod').send(clock.now()));
     watch?.dispose();
     model.dispose();
     return shown.page.locator('#findings').innerText();

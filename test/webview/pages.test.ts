@@ -29,7 +29,7 @@ import {
   FakeConnection,
 } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { ShownHaStatus } from '../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../support/shownHaStatus.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -79,7 +79,7 @@ describe('HA status page', function () {
   this.timeout(60_000);
   let shown: PageHarness;
   let harness: ReturnType<typeof openModel>;
-  let host: ShownHaStatus;
+  let host: HaStatusHarness;
 
   const postModel = () => shown.post(host.send(builtAtMs));
   /** Changes records as a server would, and sends the resulting update to the page. */
@@ -106,7 +106,7 @@ describe('HA status page', function () {
 
   beforeEach(async () => {
     harness = openModel(records(12));
-    host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
+    host = new HaStatusHarness(harness.model, 'cluster:c0.prod');
     shown = await openPage();
     await postModel();
     await shown.page.locator('#resources tbody tr').first().waitFor();
@@ -282,7 +282,7 @@ describe('HA status page', function () {
 
   it('keeps its content, shows a warning and reports the error if rendering fails', async () => {
     const oldNotice = shown.page.getByRole('alert').filter({ hasText: webviewMessages.renderFailed() });
-    const whole = new ShownHaStatus(harness.model, 'cluster:c0.prod').send(builtAtMs);
+    const whole = new HaStatusHarness(harness.model, 'cluster:c0.prod').send(builtAtMs);
     await shown.post({ ...whole, blocks: [{ id: 'x', kind: 'list' }] });
     assert.match(shown.faults.join(), /^undrawn: TypeError/);
     assert.equal((await rowIds()).length, 12);
@@ -294,7 +294,7 @@ describe('HA status page', function () {
 
   it('loads the remaining rows on request and sorts them, even while the table has the focus', async () => {
     harness = openModel(records(1_500));
-    host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
+    host = new HaStatusHarness(harness.model, 'cluster:c0.prod');
     await shown.page.locator('#resources tbody tr').first().focus();
     await postModel();
     assert.match(
@@ -315,7 +315,7 @@ describe('HA status page', function () {
 
   it('renders ten thousand resources with few elements', async () => {
     harness = openModel(records(10_000));
-    host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
+    host = new HaStatusHarness(harness.model, 'cluster:c0.prod');
     await postModel();
     await answerMore();
     await shown.page.locator('#resources table[aria-rowcount="10001"]').waitFor();
@@ -327,7 +327,7 @@ describe('HA status page', function () {
 
   it('scrolls ten thousand resources by wheel and keyboard, and keeps the focus on its row', async () => {
     harness = openModel(records(10_000));
-    host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
+    host = new HaStatusHarness(harness.model, 'cluster:c0.prod');
     await postModel();
     await answerMore();
     const scroller = shown.page.locator('#resources .scroller');

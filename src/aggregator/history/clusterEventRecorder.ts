@@ -130,7 +130,7 @@ export class ClusterEventRecorder implements Disposable {
       ...pollingEvents(lastStates.get('reading'), cluster, this.#lastGoodMs),
       ...compareCluster(lastStates, {
         cluster,
-        lostNodes,
+        offlineNodes: lostNodes,
         lastReported: this.#lastReported,
         records: isFull ? this.#all() : changed,
         isFull,

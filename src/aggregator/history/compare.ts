@@ -30,7 +30,7 @@ export type LastReported = Map<string, number | null>;
 export interface Comparison {
   readonly cluster: Cluster;
   /** The names of offline nodes. Proxmox keeps reporting their guests' last status for minutes. */
-  readonly lostNodes: ReadonlySet<string>;
+  readonly offlineNodes: ReadonlySet<string>;
   readonly lastReported: LastReported;
   /** The records to compare: the changed ones, or all of them if `isFull` is set. */
   readonly records: Omit<FleetRecords, 'clusters'>;
@@ -118,7 +118,7 @@ function earliest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? null : Math.min(a, b);
 }
 
-function listsOf(known: KnownStates, { records, lostNodes }: Comparison, completeness: Completeness): ObservedList[] {
+function listsOf(known: KnownStates, { records, offlineNodes: lostNodes }: Comparison, completeness: Completeness): ObservedList[] {
   const before = ({ vmid }: Guest): string => known.get(`guest:${vmid}`)?.state ?? '';
   return [
     { list: 'nodes', observations: records.nodes.map((node) => observeNode(node, completeness)) },

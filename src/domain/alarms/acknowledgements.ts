@@ -27,11 +27,11 @@ export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm
 export class Acknowledgements {
   readonly #local = new Map<string, StoredAcknowledgement>();
   readonly #changed = new Emitter<void>();
-  readonly #toKeep = new Emitter<readonly StoredAcknowledgement[]>();
+  readonly #saveRequested = new Emitter<readonly StoredAcknowledgement[]>();
   /** Fires when acknowledgements were added or restored. */
   readonly onDidChange = this.#changed.event;
   /** Fires with the local acknowledgements whenever they need to be saved. */
-  readonly onDidKeep = this.#toKeep.event;
+  readonly onDidRequestSave = this.#saveRequested.event;
   readonly #ended = new Emitter<EndedAcknowledgement>();
   /** Fires for each acknowledgement that a server should delete because its alarm has ended. */
   readonly onDidEnd = this.#ended.event;
@@ -41,14 +41,14 @@ export class Acknowledgements {
    *
    * @param shared the acknowledgements reported by the cluster's server.
    */
-  of(alarm: Alarm, shared: readonly StoredAcknowledgement[]): Acknowledgement | null {
-    const own = this.#local.get(alarm.id);
+  find(alarm: Alarm, shared: readonly StoredAcknowledgement[]): Acknowledgement | null {
+    const local = this.#local.get(alarm.id);
     const acknowledgement = [
       ...shared.filter(({ alarmId }) => alarmId === alarm.id),
-      ...(own === undefined ? [] : [own]),
+      ...(local === undefined ? [] : [local]),
     ];
-    const holding = acknowledgement.find((one) => isAbout(one, alarm));
-    return holding === undefined ? null : { by: holding.by, atMs: holding.atMs };
+    const applicable = acknowledgement.find((entry) => covers(entry, alarm));
+    return applicable === undefined ? null : { by: applicable.by, atMs: applicable.atMs };
   }
 
   /** Acknowledges alarms until they end or get worse. */
@@ -56,34 +56,34 @@ export class Acknowledgements {
     for (const { id, guests } of alarms)
       this.#local.set(id, { alarmId: id, by, atMs, guests: guests.map((guest) => guest.id) });
     this.#changed.fire();
-    this.#toKeep.fire([...this.#local.values()]);
+    this.#saveRequested.fire([...this.#local.values()]);
   }
 
   /** Removes the local acknowledgements of alarms that have ended, so that they are active if they recur. */
   end(alarmIds: readonly string[]): void {
     const ended = alarmIds.filter((id) => this.#local.delete(id));
-    if (ended.length > 0) this.#toKeep.fire([...this.#local.values()]);
+    if (ended.length > 0) this.#saveRequested.fire([...this.#local.values()]);
   }
 
   /** Requests the removal of acknowledgements that are stored on a server. */
   endShared(ended: readonly EndedAcknowledgement[]): void {
-    for (const one of ended) this.#ended.fire(one);
+    for (const entry of ended) this.#ended.fire(entry);
   }
 
   /** Restores saved acknowledgements, skipping invalid and expired entries. */
   restore(saved: unknown, nowMs: number): void {
-    for (const one of Array.isArray(saved) ? saved : [])
-      if (isStoredAcknowledgement(one) && nowMs - one.atMs < retentionMs) this.#local.set(one.alarmId, one);
+    for (const entry of Array.isArray(saved) ? saved : [])
+      if (isStoredAcknowledgement(entry) && nowMs - entry.atMs < retentionMs) this.#local.set(entry.alarmId, entry);
     this.#changed.fire();
   }
 }
 
 /** Whether an acknowledgement still covers the alarm. */
-function isAbout(acknowledgement: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
+function covers(acknowledgement: StoredAcknowledgement, { guests, sinceMs }: Alarm): boolean {
   // An alarm that started after the acknowledgement is a new occurrence.
   if (sinceMs !== null && sinceMs > acknowledgement.atMs) return false;
-  const then = new Set(acknowledgement.guests);
-  return guests.every(({ id }) => then.has(id));
+  const acknowledgedGuests = new Set(acknowledgement.guests);
+  return guests.every(({ id }) => acknowledgedGuests.has(id));
 }
 
 function isStoredAcknowledgement(value: unknown): value is StoredAcknowledgement {

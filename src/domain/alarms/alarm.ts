@@ -46,23 +46,23 @@ export interface Alarm {
   /** `null` for a connection that has not reported any cluster. */
   readonly clusterId: string | null;
   /** The fleet id of the record that the alarm is about. */
-  readonly about: string;
+  readonly recordId: string;
   /** The start of the headline; `null` if the alarm is about the cluster or connection itself. */
   readonly subject: string | null;
   /** The condition: "offline", "No quorum (2/5 votes)". */
-  readonly what: string;
+  readonly condition: string;
   /** The condition with the time since `sinceMs`. Defaults to "offline for 20s". */
-  readonly timedWhat?: TimedText;
+  readonly timedCondition?: TimedText;
   /** The start of the condition, in epoch milliseconds on the local clock; `null` if unknown. */
   readonly sinceMs: number | null;
   /** Whether the condition already existed when it was first observed, so that it may have started before `sinceMs`. */
   readonly mayBeOlder?: boolean;
   /** The impact in a few words, such as "11 guests down"; `null` if none is known. */
-  readonly cost: string | null;
+  readonly impact: string | null;
   /** The impact with its code and parameters. */
-  readonly costMessage: Message | null;
+  readonly impactMessage: Message | null;
   /** The consequences for guests, in whole sentences. Predictions agree with those of What If. */
-  readonly meaning: string;
+  readonly explanation: string;
   readonly nextStep: string;
   /** The affected guests, sorted by VMID. */
   readonly guests: readonly AlarmGuest[];
@@ -73,26 +73,26 @@ export interface Alarm {
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */
-  readonly haIsDone: boolean;
+  readonly isRecoveryFinished: boolean;
   /** An acknowledged alarm stays listed, but is no longer highlighted. */
   readonly acknowledged: Acknowledgement | null;
 }
 
-type TextFields = Pick<Alarm, 'code' | 'params' | 'what' | 'cost' | 'costMessage'>;
+type TextFields = Pick<Alarm, 'code' | 'params' | 'condition' | 'impact' | 'impactMessage'>;
 
 /** The fields that an alarm rule provides. All others have defaults. */
 export interface AlarmDetails
   extends Pick<Alarm, 'kind' | 'tone' | 'icon' | 'meaning' | 'nextStep'>,
-    Partial<Omit<Alarm, keyof TextFields | 'kind' | 'tone' | 'icon' | 'meaning' | 'nextStep'>> {
-  readonly what: StateLabel;
-  readonly cost?: StateLabel | null;
+    Partial<Omit<Alarm, keyof TextFields | 'kind' | 'tone' | 'icon' | 'explanation' | 'nextStep'>> {
+  readonly condition: StateLabel;
+  readonly impact?: StateLabel | null;
 }
 
 /** Returns the fields of an alarm that derive from the messages for its condition and its impact. */
 export function alarmTextFields(condition: StateLabel, impact: StateLabel | null): TextFields {
   const { code, params, text } = toMessage(condition);
-  const costMessage = impact === null ? null : toMessage(impact);
-  return { code, params, what: text, cost: costMessage?.text ?? null, costMessage };
+  const impactMessage = impact === null ? null : toMessage(impact);
+  return { code, params, condition: text, impact: impactMessage?.text ?? null, impactMessage };
 }
 
 /** Returns the fields that an alarm takes from the state that causes it. */
@@ -101,11 +101,11 @@ export function fieldsFromState({
   icon,
   explanation,
   nextStep,
-}: StateView): Pick<Alarm, 'tone' | 'icon' | 'meaning' | 'nextStep'> {
+}: StateView): Pick<Alarm, 'tone' | 'icon' | 'explanation' | 'nextStep'> {
   return {
     tone: tone === 'fail' || tone === 'unknown' ? tone : 'warn',
     icon,
-    meaning: explanation,
+    explanation,
     nextStep: nextStep ?? '',
   };
 }
@@ -116,21 +116,21 @@ export function labelMessage({ code, params, label }: StateView): Message {
 }
 
 /** Creates an alarm of a cluster. Unless `about` is set, it is about the cluster as a whole. */
-export function clusterAlarm(entry: ClusterEntry, { what, cost = null, ...details }: AlarmDetails): Alarm {
-  const about = details.about ?? entry.id;
+export function clusterAlarm(entry: ClusterEntry, { condition, impact = null, ...details }: AlarmDetails): Alarm {
+  const recordId = details.recordId ?? entry.id;
   const isEscalated = details.tone === 'fail' && alarmKind(details.kind).escalates === true;
   return {
-    id: `${details.kind} ${about}${isEscalated ? ' critical' : ''}`,
+    id: `${details.kind} ${recordId}${isEscalated ? ' critical' : ''}`,
     connectionId: entry.connection.id,
     clusterId: entry.id,
-    about,
+    recordId,
     subject: null,
     sinceMs: null,
     guests: [],
     actions: [],
-    haIsDone: false,
+    isRecoveryFinished: false,
     acknowledged: null,
     ...details,
-    ...alarmTextFields(what, cost),
+    ...alarmTextFields(condition, impact),
   };
 }

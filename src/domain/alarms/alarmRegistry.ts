@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { firstNames } from '../../base/format.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
-import { toConsoleId } from '../model/fleetIds.ts';
+import { toFleetId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
@@ -14,47 +14,47 @@ import { connectionAlarm } from './readingAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 
 /** High load must last at least this long to raise an alarm. */
-const peakMs = 2 * 60_000;
+const minOverloadMs = 2 * 60_000;
 
 /** Computes and caches the alarms of all clusters, and recomputes them only for clusters that changed. */
 export class AlarmRegistry {
   readonly acknowledgements = new Acknowledgements();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
-  readonly #known = new Map<string, readonly Alarm[]>();
+  readonly #cache = new Map<string, readonly Alarm[]>();
   /** When each node became overloaded, by cluster id and alarm id. */
-  readonly #peaks = new Map<string, ReadonlyMap<string, number>>();
+  readonly #overloadStarts = new Map<string, ReadonlyMap<string, number>>();
   #order: { readonly entries: readonly ClusterEntry[]; readonly ordered: readonly ClusterEntry[] } | null =
     null;
   /** When each alarm was first seen, by cluster id and alarm id. Used if Proxmox reports no start time. */
-  readonly #seen = new Map<string, ReadonlyMap<string, number | null>>();
+  readonly #firstSeen = new Map<string, ReadonlyMap<string, number | null>>();
   /** The alarms that each cluster had when it was last reachable. */
-  readonly #lastSeen = new Map<string, readonly Alarm[]>();
+  readonly #lastReachableAlarms = new Map<string, readonly Alarm[]>();
 
   constructor(source: AlarmSource, clock: Clock) {
     this.#source = source;
     this.#clock = clock;
     this.acknowledgements.onDidChange(() => {
-      this.#known.clear();
+      this.#cache.clear();
       this.#order = null;
     });
   }
 
   /** Returns the alarms of a cluster, most severe first. */
-  of(clusterId: string): readonly Alarm[] {
-    const known = this.#known.get(clusterId);
-    if (known !== undefined) return known;
+  forCluster(clusterId: string): readonly Alarm[] {
+    const cached = this.#cache.get(clusterId);
+    if (cached !== undefined) return cached;
     const found = clusterAlarms(this.#source, clusterId, this.#clock.now());
     const entry = this.#source.clusterEntry(clusterId);
     const shared = entry === undefined ? [] : sharedAcknowledgements(this.#source, entry);
     const alarms = sortForDisplay(
-      this.#withLastSeen(clusterId, this.#lasting(clusterId, found))
-        .map((alarm) => this.#withTime(clusterId, alarm))
-        .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, shared) })),
+      this.#withPreviousAlarms(clusterId, this.#dropBriefOverloads(clusterId, found))
+        .map((alarm) => this.#withStartTime(clusterId, alarm))
+        .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, shared) })),
     );
     if (this.#source.lastKnown(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
-    this.#seen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
-    this.#known.set(clusterId, alarms);
+    this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
+    this.#cache.set(clusterId, alarms);
     return alarms;
   }
 
@@ -63,9 +63,9 @@ export class AlarmRegistry {
     if (this.#order?.entries === entries) return this.#order.ordered;
     const ranks = new Map(
       entries.map(({ id, connection }) => {
-        const [alarm] = this.of(id);
-        const isLoud = alarm !== undefined && alarm.acknowledged === null;
-        const rank = isLoud ? alarmKinds.indexOf(alarm.kind) : alarmKinds.length;
+        const [alarm] = this.forCluster(id);
+        const isActive = alarm !== undefined && alarm.acknowledged === null;
+        const rank = isActive ? alarmKinds.indexOf(alarm.kind) : alarmKinds.length;
         return [id, (connection.kind === 'demo' ? 1_000 : 0) + rank];
       }),
     );
@@ -77,18 +77,18 @@ export class AlarmRegistry {
   /** Returns the alarms of the whole fleet, most severe first. Those of simulated clusters come last. */
   all(): readonly Alarm[] {
     const nowMs = this.#clock.now();
-    const silent = this.#source.connections
+    const connectionAlarms = this.#source.connections
       .filter(({ connection }) => connection.store.list('clusters').size === 0)
       .flatMap((connection) => connectionAlarm(connection, nowMs) ?? [])
-      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, []) }));
+      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.find(alarm, []) }));
     return sortForDisplay(
-      [...this.#source.clusters().flatMap(({ id }) => this.of(id)), ...silent],
+      [...this.#source.clusters().flatMap(({ id }) => this.forCluster(id)), ...connectionAlarms],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',
     );
   }
 
   /** Returns the alarms for the status bar and the badge. Simulated clusters are excluded unless there are no others. */
-  leading(): readonly Alarm[] {
+  prominent(): readonly Alarm[] {
     const alarms = this.all();
     return this.#source.connections.every(({ kind }) => kind === 'demo')
       ? alarms
@@ -96,32 +96,32 @@ export class AlarmRegistry {
   }
 
   /** Invalidates the cached alarms that a change affects. Must run before other listeners are notified. */
-  renew({ changed, removed, contexts, connections, ticked }: ModelChange): void {
+  invalidate({ changed, removed, contexts, connections, ticked }: ModelChange): void {
     this.#order = null;
-    if (ticked || connections.size > 0) this.#known.clear();
+    if (ticked || connections.size > 0) this.#cache.clear();
     for (const ids of [changed, removed, contexts])
-      for (const id of ids) this.#known.delete(this.#source.clusterIdOf(id) ?? id);
+      for (const id of ids) this.#cache.delete(this.#source.clusterIdOf(id) ?? id);
     for (const id of removed) {
-      this.#seen.delete(id);
-      this.#peaks.delete(id);
-      this.#lastSeen.delete(id);
+      this.#firstSeen.delete(id);
+      this.#overloadStarts.delete(id);
+      this.#lastReachableAlarms.delete(id);
     }
   }
 
   /** Drops load alarms that have not lasted long enough, and sets the start time of the others. */
-  #lasting(clusterId: string, found: readonly Alarm[]): Alarm[] {
-    const before = this.#peaks.get(clusterId);
+  #dropBriefOverloads(clusterId: string, found: readonly Alarm[]): Alarm[] {
+    const before = this.#overloadStarts.get(clusterId);
     const nowMs = this.#clock.now();
-    const peaks = new Map(
+    const overloadStarts = new Map(
       found
         .filter(({ kind }) => kind === 'nodeExhausted')
         .map(({ id }) => [id, Math.min(before?.get(id) ?? nowMs, nowMs)]),
     );
-    this.#peaks.set(clusterId, peaks);
+    this.#overloadStarts.set(clusterId, overloadStarts);
     return found.flatMap((alarm) => {
-      const sinceMs = peaks.get(alarm.id);
+      const sinceMs = overloadStarts.get(alarm.id);
       if (sinceMs === undefined) return [alarm];
-      return nowMs - sinceMs >= peakMs ? [{ ...alarm, sinceMs }] : [];
+      return nowMs - sinceMs >= minOverloadMs ? [{ ...alarm, sinceMs }] : [];
     });
   }
 
@@ -129,21 +129,21 @@ export class AlarmRegistry {
    * While a cluster is unreachable, adds its previous alarms to the explanation, because they are probably still
    * active.
    */
-  #withLastSeen(clusterId: string, found: readonly Alarm[]): readonly Alarm[] {
-    const blind = found.find(({ kind }) => kind === 'unreachable' || kind === 'connection');
-    if (blind === undefined) {
-      this.#lastSeen.set(
+  #withPreviousAlarms(clusterId: string, found: readonly Alarm[]): readonly Alarm[] {
+    const unreachable = found.find(({ kind }) => kind === 'unreachable' || kind === 'connection');
+    if (unreachable === undefined) {
+      this.#lastReachableAlarms.set(
         clusterId,
         found.filter((alarm) => !isRisk(alarm) || alarm.kind === 'haOff'),
       );
       return found;
     }
-    const headlines = sortForDisplay(this.#lastSeen.get(clusterId) ?? [])
+    const headlines = sortForDisplay(this.#lastReachableAlarms.get(clusterId) ?? [])
       .filter((before) => !found.some(({ id }) => id === before.id))
       .map(staticHeadline);
     if (headlines.length === 0) return found;
-    const meaning = `${blind.meaning} ${alarmMessages.previousAlarms({ alarms: firstNames(headlines, 2) })}`;
-    return found.map((alarm) => (alarm === blind ? { ...alarm, meaning } : alarm));
+    const explanation = `${unreachable.explanation} ${alarmMessages.previousAlarms({ alarms: firstNames(headlines, 2) })}`;
+    return found.map((alarm) => (alarm === unreachable ? { ...alarm, explanation } : alarm));
   }
 
   /**
@@ -152,7 +152,7 @@ export class AlarmRegistry {
    */
   #clearEndedAcknowledgements(clusterId: string, alarms: readonly Alarm[]): void {
     const activeIds = new Set(alarms.map(({ id }) => id));
-    const endedIds = [...(this.#seen.get(clusterId)?.keys() ?? [])].filter(
+    const endedIds = [...(this.#firstSeen.get(clusterId)?.keys() ?? [])].filter(
       (id) => !activeIds.has(id) && !isRisk({ kind: id.slice(0, id.indexOf(' ')) as AlarmKind }),
     );
     this.acknowledgements.end(endedIds);
@@ -161,7 +161,7 @@ export class AlarmRegistry {
     const { record, connection } = entry;
     this.acknowledgements.endShared(
       record.acknowledgements
-        .filter(({ alarm }) => endedIds.includes(toConsoleId(connection.id, alarm)))
+        .filter(({ alarm }) => endedIds.includes(toFleetId(connection.id, alarm)))
         .map(({ alarm, atMs }) => ({ connectionId: connection.id, cluster: record.key, alarm, atMs })),
     );
   }
@@ -170,8 +170,8 @@ export class AlarmRegistry {
    * Sets the start time to when the alarm was first seen. An alarm found in the first evaluation may be old, so it
    * gets none.
    */
-  #withTime(clusterId: string, alarm: Alarm): Alarm {
-    const before = this.#seen.get(clusterId);
+  #withStartTime(clusterId: string, alarm: Alarm): Alarm {
+    const before = this.#firstSeen.get(clusterId);
     if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined)
       return alarm;
     const seenMs = before.get(alarm.id);
@@ -185,11 +185,11 @@ export class AlarmRegistry {
 /** Sorts alarms for display. Acknowledged alarms come after all others. */
 function sortForDisplay(alarms: readonly Alarm[], isSimulated: (alarm: Alarm) => boolean = () => false): Alarm[] {
   const rank = ({ kind }: Alarm): number => alarmKinds.indexOf(kind);
-  const quiet = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);
+  const acknowledgedRank = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);
   return [...alarms].sort(
     (a, b) =>
       Number(isSimulated(a)) - Number(isSimulated(b)) ||
-      quiet(a) - quiet(b) ||
+      acknowledgedRank(a) - acknowledgedRank(b) ||
       rank(a) - rank(b) ||
       b.guests.length - a.guests.length ||
       (a.sinceMs ?? Number.POSITIVE_INFINITY) - (b.sinceMs ?? Number.POSITIVE_INFINITY) ||

@@ -2,7 +2,7 @@ import type { Finding } from '../../ha/checks/finding.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { Health } from '../model/judgement.ts';
-import type { NodeLoss } from '../model/nodeLosses.ts';
+import type { NodeOutage } from '../model/nodeLosses.ts';
 import type { FailureTolerance } from '../states/survival.ts';
 
 /** The part of the fleet model that the alarm rules read. */
@@ -13,7 +13,7 @@ export interface AlarmSource extends JoinedRecords {
   findings(clusterId: string): readonly Finding[] | undefined;
   failureTolerance(clusterId: string): FailureTolerance | undefined;
   health(id: string): Health | undefined;
-  lossOf(nodeId: string): NodeLoss | undefined;
+  outageOf(nodeId: string): NodeOutage | undefined;
   /** Returns the names of the offline nodes. */
-  lostNodes(clusterId: string): string[];
+  offlineNodes(clusterId: string): string[];
 }

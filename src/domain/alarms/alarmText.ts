@@ -26,8 +26,8 @@ export function rowHeadline(alarm: Alarm, nowMs: number): string {
 
 /** Formats the headline with an elapsed time that is already formatted. */
 export function headlineWithAge(alarm: Alarm, age: string): string {
-  const { what, timedWhat } = alarm;
-  return join(
+  const { condition: what, timedCondition: timedWhat } = alarm;
+  return buildHeadline(
     alarm,
     timedWhat === undefined
       ? alarmMessages.withAge({ condition: what, age })
@@ -54,16 +54,16 @@ export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
 export function mergeLeadingAlarms(
   alarms: readonly Alarm[],
 ): { readonly alarm: Alarm; readonly count: number } | null {
-  const same = leadingAlarms(alarms);
-  const [first] = same;
+  const related = leadingAlarms(alarms);
+  const [first] = related;
   if (first === undefined) return null;
-  if (same.length < 2) return { alarm: first, count: 1 };
-  const names = same.flatMap(({ subject }) => subject ?? []);
-  const since = same.flatMap(({ sinceMs }) => sinceMs ?? []);
-  const guests = same.flatMap((alarm) => alarm.guests);
+  if (related.length < 2) return { alarm: first, count: 1 };
+  const names = related.flatMap(({ subject }) => subject ?? []);
+  const since = related.flatMap(({ sinceMs }) => sinceMs ?? []);
+  const guests = related.flatMap((alarm) => alarm.guests);
   const impact =
-    guests.length === 0 ? first.costMessage : alarmMessages.guestsDown.message({ count: guests.length });
-  const { timedWhat: _timedWhat, mayBeOlder: _mayBeOlder, ...common } = first;
+    guests.length === 0 ? first.impactMessage : alarmMessages.guestsDown.message({ count: guests.length });
+  const { timedCondition: _timedWhat, mayBeOlder: _mayBeOlder, ...common } = first;
   return {
     alarm: {
       ...common,
@@ -72,22 +72,22 @@ export function mergeLeadingAlarms(
       sinceMs: since.length === 0 ? null : Math.min(...since),
       guests,
     },
-    count: same.length,
+    count: related.length,
   };
 }
 
 /** Formats the headline without an elapsed time, for screen readers and for texts that are not updated. */
 export function staticHeadline(alarm: Alarm): string {
-  return join(alarm, alarm.what);
+  return buildHeadline(alarm, alarm.condition);
 }
 
-function join({ subject, cost }: Alarm, condition: string): string {
+function buildHeadline({ subject, impact: cost }: Alarm, condition: string): string {
   const headline = subject === null ? condition : alarmMessages.withSubject({ subject, condition });
   return cost === null ? headline : alarmMessages.withImpact({ headline, impact: cost });
 }
 
 /** Returns the milliseconds until the headline must be updated; `null` if it has no elapsed time. */
-export function tickOf({ sinceMs }: Alarm, nowMs: number): number | null {
+export function nextUpdateMs({ sinceMs }: Alarm, nowMs: number): number | null {
   if (sinceMs === null) return null;
   return nowMs - sinceMs < hourMs ? 1_000 : 60_000;
 }

@@ -13,7 +13,7 @@ export const haSummaryRoute = 'GET /proxmox/cluster/ha/summary';
 export const refreshButton: ActionButton = { label: alarmMessages.refresh(), action: { kind: 'refresh' } };
 
 /** The context for describing an error. */
-export interface ErrorBannerFacts {
+export interface ErrorBannerContext {
   readonly connection: ModelConnection;
   readonly clusterName: string | undefined;
   readonly retryAtMs: number | null;
@@ -27,26 +27,26 @@ export function errorBanner(
   error: FleetError,
   tone: Tone,
   icon: string,
-  facts: ErrorBannerFacts,
+  context: ErrorBannerContext,
 ): Banner {
   const text = explainFleetError(error, {
-    connectionName: facts.connection.name,
-    clusterName: facts.clusterName,
-    connectionId: facts.connection.id,
-    hasServer: facts.connection.kind === 'aggregator',
-    serverVersion: facts.connection.connection.capabilities?.version,
-    retryAtMs: facts.retryAtMs,
-    nowMs: facts.nowMs,
-    dataFromMs: facts.dataFromMs,
+    connectionName: context.connection.name,
+    clusterName: context.clusterName,
+    connectionId: context.connection.id,
+    isOnAggregator: context.connection.kind === 'aggregator',
+    serverVersion: context.connection.connection.capabilities?.version,
+    retryAtMs: context.retryAtMs,
+    nowMs: context.nowMs,
+    dataFromMs: context.dataFromMs,
     route: error.code === 'notOffered' ? haSummaryRoute : undefined,
   });
   return {
     id,
     tone,
     icon,
-    what: connectivityAlarmMessages.errorHeading({ source: text.who, error: text.what }),
-    why: text.why,
-    next: text.next,
+    what: connectivityAlarmMessages.errorHeading({ source: text.source, error: text.summary }),
+    why: text.cause,
+    next: text.nextStep,
     buttons: text.buttons,
     sinceMs: null,
   };

@@ -2,8 +2,8 @@ import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isRunningFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { standstillOf } from '../states/guestStates.ts';
-import { exhaustedRatio, isNodeLost } from '../states/nodeStates.ts';
+import { inactiveStatusOf } from '../states/guestStates.ts';
+import { overloadRatio, isNodeOffline } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, operationButton } from '../text/verbButton.ts';
@@ -11,7 +11,7 @@ import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './al
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
-import { byNumber, namesOf } from './guestNames.ts';
+import { byVmid, namesOf } from './guestNames.ts';
 import { diskStorages } from './guestStorages.ts';
 
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
@@ -22,17 +22,17 @@ export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
     const storage = source.storage(id);
     const state = source.health(id)?.state;
     if (storage === undefined || state === undefined) return [];
-    const { guests, unread } = guestsOn({ source, entry }, storage);
+    const { guests, unknownCount } = guestsOn({ source, entry }, storage);
     const isFull = isRunningFull(storage);
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
         ...fieldsFromState(state),
-        about: id,
+        recordId: id,
         subject: messages.storage({ storage: storageLabel(storage) }),
-        what: storageCondition(state),
-        cost: storageCost(storage, state.tone === 'fail', guests.length, unread),
-        meaning: [state.explanation, ...usersText(guests.length, unread)].join(' '),
+        condition: storageCondition(state),
+        impact: storageImpact(storage, state.tone === 'fail', guests.length, unknownCount),
+        explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
         guests,
         actions: [
           ...(isFull && guests.length > 0
@@ -56,15 +56,15 @@ function storageCondition({ params: { percent, nodes } }: StateView): StateLabel
 }
 
 /** @param unread the number of running guests whose disk locations are not known yet. */
-function storageCost(
+function storageImpact(
   storage: ClusterStorage,
   isImminent: boolean,
   known: number,
-  unread: number,
+  unknownCount: number,
 ): StateLabel {
-  const count = known + unread;
+  const count = known + unknownCount;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
-  const isExact = unread === 0;
+  const isExact = unknownCount === 0;
   if (!isRunningFull(storage))
     return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
   if (isImminent)
@@ -72,11 +72,11 @@ function storageCost(
   return (isExact ? alarmMessages.guestsAtRisk : messages.maxGuestsAtRisk).message({ count });
 }
 
-function usersText(count: number, unread: number): string[] {
+function describeStorageUsers(count: number, unknownCount: number): string[] {
   const possible = count === 0 ? messages.possibleGuests : messages.morePossibleGuests;
   return [
     ...(count === 0 ? [] : [messages.guestsWithDisks({ count })]),
-    ...(unread === 0 ? [] : [possible({ count: unread })]),
+    ...(unknownCount === 0 ? [] : [possible({ count: unknownCount })]),
   ];
 }
 
@@ -87,17 +87,17 @@ function usersText(count: number, unread: number): string[] {
 function guestsOn(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   storage: ClusterStorage,
-): { readonly guests: readonly AlarmGuest[]; readonly unread: number } {
+): { readonly guests: readonly AlarmGuest[]; readonly unknownCount: number } {
   const guests: AlarmGuest[] = [];
-  let unread = 0;
-  for (const node of nodesAtRisk(storage).filter((name) => !source.isLost(entry.id, name)))
+  let unknownCount = 0;
+  for (const node of nodesAtRisk(storage).filter((name) => !source.isOffline(entry.id, name)))
     for (const id of source.index(entry.id).guestsOn(node)) {
       const guest = source.guest(id);
-      if (guest === undefined || guest.template || standstillOf(guest) !== null) continue;
-      if (guest.ties === null) unread += 1;
+      if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
+      if (guest.ties === null) unknownCount += 1;
       else if (diskStorages(guest).includes(storage.name)) guests.push({ id, ...namesOf(guest) });
     }
-  return { guests: guests.sort(byNumber), unread };
+  return { guests: guests.sort(byVmid), unknownCount };
 }
 
 /** Returns alarms for nodes that are out of memory or CPU. */
@@ -105,11 +105,11 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].sort(compareNatural).flatMap((id) => {
     const node = source.node(id);
-    if (node === undefined || isNodeLost(node) === true) return [];
+    if (node === undefined || isNodeOffline(node) === true) return [];
     const { cpuRatio, memoryBytes, maxMemoryBytes } = node;
     const memory = memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
-    const isMemory = memory !== null && memory >= exhaustedRatio;
-    if (!isMemory && (cpuRatio === null || cpuRatio < exhaustedRatio)) return [];
+    const isOutOfMemory = memory !== null && memory >= overloadRatio;
+    if (!isOutOfMemory && (cpuRatio === null || cpuRatio < overloadRatio)) return [];
     const guests = [...index.guestsOn(node.name)].flatMap((guestId) => {
       const guest = source.guest(guestId);
       if (guest === undefined || guest.template || guest.status === 'stopped') return [];
@@ -118,15 +118,15 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
     return [
       clusterAlarm(entry, {
         kind: 'nodeExhausted',
-        tone: isMemory ? 'fail' : 'warn',
+        tone: isOutOfMemory ? 'fail' : 'warn',
         icon: 'dashboard',
-        about: id,
+        recordId: id,
         subject: nameText(node.name),
         // The usage is omitted, because it would change the headline with every update.
-        what: isMemory ? messages.outOfMemory : messages.cpuOverloaded,
-        cost: alarmMessages.guestsAffected.message({ count: guests.length }),
-        guests: guests.sort(byNumber),
-        meaning: isMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
+        condition: isOutOfMemory ? messages.outOfMemory : messages.cpuOverloaded,
+        impact: alarmMessages.guestsAffected.message({ count: guests.length }),
+        guests: guests.sort(byVmid),
+        explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
         nextStep: messages.migrateGuests(),
         // Given a node, the command opens a picker with that node's guests.
         actions: [{ ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)],

@@ -6,7 +6,7 @@ import { guestAlarms } from './guestAlarms.ts';
 import { nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
-import { partAlarms, connectivityAlarms } from './readingAlarms.ts';
+import { incompleteDataAlarms, connectivityAlarms } from './readingAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { memberAlarms, stackAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
@@ -19,7 +19,7 @@ const currentDataRules = [
   guestAlarms,
   storageAlarms,
   loadAlarms,
-  partAlarms,
+  incompleteDataAlarms,
   backupAlarms,
   replicationAlarms,
   certificateAlarms,
@@ -33,11 +33,11 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const entry = source.clusterEntry(clusterId);
   const context = source.context(clusterId, nowMs);
   if (entry === undefined || context === undefined) return [];
-  const hasLostNodes = source.lostNodes(clusterId).length > 0;
-  const input: AlarmContext = { source, entry, context, hasLostNodes, nowMs };
+  const hasOfflineNodes = source.offlineNodes(clusterId).length > 0;
+  const input: AlarmContext = { source, entry, context, hasOfflineNodes, nowMs };
   return [
     ...quorumAlarms(input),
     ...connectivityAlarms(input),
-    ...(context.lastKnown === null ? currentDataRules.flatMap((family) => family(input)) : []),
+    ...(context.lastKnown === null ? currentDataRules.flatMap((rule) => rule(input)) : []),
   ];
 }

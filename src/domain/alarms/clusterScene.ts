@@ -8,6 +8,6 @@ export interface AlarmContext {
   readonly entry: ClusterEntry;
   readonly context: ClusterContext;
   /** Whether any node is offline, which would explain missing votes and an unresponsive HA master. */
-  readonly hasLostNodes: boolean;
+  readonly hasOfflineNodes: boolean;
   readonly nowMs: number;
 }

@@ -1,8 +1,8 @@
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
 import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/timeline.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
-import { restartsElsewhere } from '../states/haResourceStates.ts';
-import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.ts';
+import { isRecoverable } from '../states/haResourceStates.ts';
+import { isMaintenanceRequested, isOutageStartKnown, isNodeOffline } from '../states/nodeStates.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 
@@ -13,7 +13,7 @@ export interface Failover {
   /** When the node was first seen offline, on the local clock. */
   readonly sinceMs: number;
   /** Whether the node was seen online before, so that `sinceMs` is the actual start of the outage. */
-  readonly isMomentKnown: boolean;
+  readonly isStartKnown: boolean;
   /** The number of HA resources on the node that are waiting to be recovered. */
   readonly resources: number;
   /** `null` once the HA manager is fencing the node, and after a clean shutdown. */
@@ -22,7 +22,7 @@ export interface Failover {
 }
 
 /** The countdown ends when recovery is this long overdue. The states of the resources then show what is blocking it. */
-const overMs = 60_000;
+const maxOverdueMs = 60_000;
 
 /**
  * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the manager only waits
@@ -37,8 +37,8 @@ const recoveryAfterShutdownS = fenceS + 10;
  */
 export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: string): Failover | null {
   const node = model.node(nodeId);
-  if (node === undefined || isNodeLost(node) !== true || node.haState === 'gone') return null;
-  if (model.lastKnown(entry.id) !== null || isDeclared(node)) return null;
+  if (node === undefined || isNodeOffline(node) !== true || node.haState === 'gone') return null;
+  if (model.lastKnown(entry.id) !== null || isMaintenanceRequested(node)) return null;
   const { state } = entry.record.fencing;
   if (state === 'disarmed' || state === 'disarming') return null;
   const outcomes = model.recoveryPrediction(entry.id)?.outcomes;
@@ -46,41 +46,41 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
     const resource = model.resource(id);
     // There is no countdown for a guest that no other node can take.
     const outcome = outcomes?.get(resource?.sid ?? '')?.fate;
-    return resource !== undefined && restartsElsewhere(resource) && outcome !== 'stuck' && outcome !== 'fails';
+    return resource !== undefined && isRecoverable(resource) && outcome !== 'stuck' && outcome !== 'fails';
   }).length;
-  const seen = model.lossOf(nodeId);
-  if (resources === 0 || seen === undefined) return null;
+  const outage = model.outageOf(nodeId);
+  if (resources === 0 || outage === undefined) return null;
   const { lostSinceMs } = node;
-  const sinceMs = lostSinceMs === null ? seen.seenMs : model.toConsoleTime(entry.connection.id, lostSinceMs);
-  const isMomentKnown = isLossMomentKnown(node);
-  const certainty = isMomentKnown ? 'about' : 'latest';
-  const common = { nodeId, node: node.name, sinceMs, isMomentKnown, resources };
+  const sinceMs = lostSinceMs === null ? outage.seenMs : model.toLocalTime(entry.connection.id, lostSinceMs);
+  const isStartKnown = isOutageStartKnown(node);
+  const certainty = isStartKnown ? 'about' : 'latest';
+  const common = { nodeId, node: node.name, sinceMs, isStartKnown, resources };
   if (model.shutdownOf(entry.id, node.name) === 'failover') {
     const atMs = sinceMs + recoveryAfterShutdownS * 1000;
     return {
       ...common,
       fence: null,
-      recovery: { what: recoveryMessages.haRestart(), atMs, certainty, due: recoveryMessages.haRestartDue() },
+      recovery: { event: recoveryMessages.haRestart(), atMs, certainty, dueText: recoveryMessages.haRestartDue() },
     };
   }
-  const fenceAtMs = sinceMs + (seen.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;
-  const recoveryAtMs = sinceMs + (seen.wasMaster ? recoveryAfterTakeoverS : recoveryS) * 1000;
+  const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;
+  const recoveryAtMs = sinceMs + (outage.wasMaster ? recoveryAfterTakeoverS : recoveryS) * 1000;
   return {
     ...common,
     fence:
       node.haState === 'fence'
         ? null
         : {
-            what: recoveryMessages.fencing(),
+            event: recoveryMessages.fencing(),
             atMs: fenceAtMs,
-            certainty: isMomentKnown && !seen.wasMaster ? 'exact' : certainty,
-            due: recoveryMessages.fencingDue(),
+            certainty: isStartKnown && !outage.wasMaster ? 'exact' : certainty,
+            dueText: recoveryMessages.fencingDue(),
           },
     recovery: {
-      what: recoveryMessages.earliestRecovery(),
+      event: recoveryMessages.earliestRecovery(),
       atMs: recoveryAtMs,
       certainty,
-      due: recoveryMessages.recoveryDue(),
+      dueText: recoveryMessages.recoveryDue(),
     },
   };
 }
@@ -91,12 +91,12 @@ export function failoverMarks({ fence, recovery }: Failover): CountdownMark[] {
 }
 
 /** Whether the countdown is still shown. */
-export function isCounting({ recovery }: Failover, nowMs: number): boolean {
-  return nowMs < recovery.atMs + overMs;
+export function isCountdownActive({ recovery }: Failover, nowMs: number): boolean {
+  return nowMs < recovery.atMs + maxOverdueMs;
 }
 
 /** Formats the countdown: the time until fencing, or once that is due, also the time until recovery. */
-export function failoverFacts(failover: Failover, nowMs: number): string[] {
+export function failoverCountdowns(failover: Failover, nowMs: number): string[] {
   const { fence } = failover;
   const marks = fence !== null && fence.atMs > nowMs ? [fence] : failoverMarks(failover);
   return marks.map((mark) => countdownText(mark, nowMs));

@@ -3,93 +3,93 @@ import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { whyItShouldRun } from '../states/guestStates.ts';
-import { isMeantToRun } from '../states/haResourceStates.ts';
+import { unexpectedStopReason } from '../states/guestStates.ts';
+import { shouldBeRunning } from '../states/haResourceStates.ts';
 import { recoverButton, operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
-import { byNumber, namesOf, resourceNames } from './guestNames.ts';
-import { storagesText } from './guestStorages.ts';
+import { byVmid, namesOf, resourceNames } from './guestNames.ts';
+import { describeGuestStorages } from './guestStorages.ts';
 
 /** A problem that guests can have. All guests with the same problem share one alarm. */
-interface GuestTrouble {
+interface GuestProblem {
   readonly kind: AlarmKind;
   /** The last part of the alarm's id. Acknowledgements store it, so it must not change. */
   readonly key: string;
   readonly tone: 'fail' | 'warn';
-  readonly what: MessageFormat;
+  readonly condition: MessageFormat;
   /** The condition with its elapsed time, if the default form does not fit. */
   readonly withAge?: MessageFormat<'age'>;
   /** The impact. `down` counts the guests as down; `null` shows none. */
-  readonly cost: MessageFormat | 'down' | null;
+  readonly impact: MessageFormat | 'down' | null;
 }
 
-const inError: GuestTrouble = {
+const inError: GuestProblem = {
   kind: 'resourceError',
   key: 'in error',
   tone: 'fail',
-  what: messages.inError,
-  cost: messages.inErrorImpact,
+  condition: messages.inError,
+  impact: messages.inErrorImpact,
 };
-const stuck: GuestTrouble = {
+const noEligibleNode: GuestProblem = {
   kind: 'resourceStuck',
   key: 'without a node',
   tone: 'fail',
-  what: messages.noEligibleNode,
-  cost: 'down',
+  condition: messages.noEligibleNode,
+  impact: 'down',
 };
-const off: GuestTrouble = {
+const notRunning: GuestProblem = {
   kind: 'guestOff',
   key: 'not running',
   tone: 'fail',
-  what: messages.notRunning,
-  cost: messages.notRunningImpact,
+  condition: messages.notRunning,
+  impact: messages.notRunningImpact,
 };
-const wentOff: GuestTrouble = {
+const stoppedUnexpectedly: GuestProblem = {
   kind: 'guestOff',
   key: 'stopped by itself',
   tone: 'fail',
-  what: messages.stoppedUnexpectedly,
+  condition: messages.stoppedUnexpectedly,
   withAge: messages.stoppedUnexpectedlyWithAge,
-  cost: 'down',
+  impact: 'down',
 };
-const notStarted: GuestTrouble = {
+const notStarted: GuestProblem = {
   kind: 'guestOff',
   key: 'did not start with its node',
   tone: 'fail',
-  what: messages.notStartedAtBoot,
+  condition: messages.notStartedAtBoot,
   withAge: messages.notStartedAtBootWithAge,
-  cost: 'down',
+  impact: 'down',
 };
-const storageError: GuestTrouble = {
+const storageError: GuestProblem = {
   kind: 'guestHalted',
   key: 'paused by a storage error',
   tone: 'fail',
-  what: messages.ioError,
-  cost: 'down',
+  condition: messages.ioError,
+  impact: 'down',
 };
-const tripped: GuestTrouble = {
+const internalError: GuestProblem = {
   kind: 'guestHalted',
   key: 'paused by an internal error',
   tone: 'fail',
-  what: messages.internalError,
-  cost: 'down',
+  condition: messages.internalError,
+  impact: 'down',
 };
-const paused: GuestTrouble = {
+const paused: GuestProblem = {
   kind: 'guestPaused',
   key: 'paused',
   tone: 'warn',
-  what: messages.paused,
-  cost: null,
+  condition: messages.paused,
+  impact: null,
 };
 
 /** The number of guests that a headline names. The rest are counted. */
 const maxNames = 2;
 
-interface Affected extends AlarmGuest {
+interface AffectedGuest extends AlarmGuest {
   readonly state: StateView;
 }
 
@@ -99,40 +99,40 @@ interface Affected extends AlarmGuest {
  */
 export function guestAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  const groups = new Map<GuestTrouble, Affected[]>();
+  const groups = new Map<GuestProblem, AffectedGuest[]>();
   for (const id of source.index(entry.id).problems) {
     const state = source.health(id)?.state;
-    const trouble = troubleOf(input, id);
-    const affected = trouble === null || state === undefined ? null : affectedBy(input, id, state);
-    if (trouble === null || affected === null) continue;
-    const known = groups.get(trouble);
-    if (known === undefined) groups.set(trouble, [affected]);
-    else known.push(affected);
+    const problem = problemOf(input, id);
+    const affected = problem === null || state === undefined ? null : toAffectedGuest(input, id, state);
+    if (problem === null || affected === null) continue;
+    const group = groups.get(problem);
+    if (group === undefined) groups.set(problem, [affected]);
+    else group.push(affected);
   }
-  return [...groups].map(([trouble, affected]) => groupAlarm(input, trouble, affected.sort(byNumber)));
+  return [...groups].map(([problem, affected]) => groupAlarm(input, problem, affected.sort(byVmid)));
 }
 
 /**
  * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
  * that node's alarm.
  */
-function troubleOf({ source, entry }: AlarmContext, id: string): GuestTrouble | null {
+function problemOf({ source, entry }: AlarmContext, id: string): GuestProblem | null {
   const resource = source.resource(id);
   if (resource !== undefined) {
-    if (source.isLost(entry.id, resource.node)) return null;
+    if (source.isOffline(entry.id, resource.node)) return null;
     if (resource.state === 'error') return inError;
-    if (resource.state === 'recovery') return stuck;
-    if (source.shutdownOf(entry.id, resource.node) !== null && isMeantToRun(resource)) return null;
-    return resource.state === 'started' && source.guestOf(id)?.status === 'stopped' ? off : null;
+    if (resource.state === 'recovery') return noEligibleNode;
+    if (source.shutdownOf(entry.id, resource.node) !== null && shouldBeRunning(resource)) return null;
+    return resource.state === 'started' && source.guestOf(id)?.status === 'stopped' ? notRunning : null;
   }
   const guest = source.guest(id);
-  const shouldRun = guest === undefined ? null : whyItShouldRun(guest, entry.record);
-  if (shouldRun !== null) return shouldRun === 'wentOff' ? wentOff : notStarted;
+  const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
+  if (stopReason !== null) return stopReason === 'wentOff' ? stoppedUnexpectedly : notStarted;
   switch (guest?.status) {
     case 'io-error':
       return storageError;
     case 'internal-error':
-      return tripped;
+      return internalError;
     case 'paused':
       return paused;
     default:
@@ -140,7 +140,7 @@ function troubleOf({ source, entry }: AlarmContext, id: string): GuestTrouble | 
   }
 }
 
-function affectedBy({ source, entry }: AlarmContext, id: string, state: StateView): Affected | null {
+function toAffectedGuest({ source, entry }: AlarmContext, id: string, state: StateView): AffectedGuest | null {
   const resource = source.resource(id);
   if (resource !== undefined)
     return {
@@ -150,34 +150,34 @@ function affectedBy({ source, entry }: AlarmContext, id: string, state: StateVie
     };
   const guest = source.guest(id);
   const stop = entry.record.unaskedStops.find(({ vmid }) => vmid === guest?.vmid);
-  const sinceMs = stop === undefined ? null : source.toConsoleTime(entry.connection.id, stop.sinceMs);
+  const sinceMs = stop === undefined ? null : source.toLocalTime(entry.connection.id, stop.sinceMs);
   return guest === undefined
     ? null
     : { id, ...namesOf(guest), state: sinceMs === null ? state : { ...state, sinceMs } };
 }
 
 /** Returns the buttons that get the guests running again. */
-function remedy(input: AlarmContext, trouble: GuestTrouble, affected: readonly Affected[]): ActionButton[] {
+function remedyButtons(input: AlarmContext, problem: GuestProblem, affected: readonly AffectedGuest[]): ActionButton[] {
   const ids = affected.map(({ id }) => id);
-  const { kind } = trouble;
-  if (kind === 'resourceStuck') return loosening(input, ids);
+  const { kind } = problem;
+  if (kind === 'resourceStuck') return placementButtons(input, ids);
   if (kind === 'resourceError') return [recoverButton(ids)];
-  if (kind === 'guestOff' && trouble !== off) return [operationButton('start', ids)];
+  if (kind === 'guestOff' && problem !== notRunning) return [operationButton('start', ids)];
   // A reset would leave the VM paused.
-  if (trouble === tripped) return [operationButton('stop', ids)];
+  if (problem === internalError) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];
 }
 
 /** Returns a button to edit the rule or group assignment that leaves the guests without an eligible node. */
-function loosening({ source, entry }: AlarmContext, guestIds: readonly string[]): ActionButton[] {
+function placementButtons({ source, entry }: AlarmContext, guestIds: readonly string[]): ActionButton[] {
   const resources = guestIds.flatMap((id) => source.resource(source.resourceIdOf(id) ?? '') ?? []);
-  const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesNaming(sid)]);
+  const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesReferencing(sid)]);
   if (rule !== undefined) return [operationButton('change_ha_rule', [rule])];
   return resources.some(({ group }) => group !== null) ? [operationButton('change_ha_resource', guestIds)] : [];
 }
 
-function storageErrorText(input: AlarmContext, affected: readonly Affected[]): string {
-  const storages = storagesText(
+function storageErrorText(input: AlarmContext, affected: readonly AffectedGuest[]): string {
+  const storages = describeGuestStorages(
     input,
     affected.map(({ id }) => id),
   );
@@ -189,37 +189,37 @@ function storageErrorText(input: AlarmContext, affected: readonly Affected[]): s
   ].join(' ');
 }
 
-function groupAlarm(input: AlarmContext, trouble: GuestTrouble, affected: readonly Affected[]): Alarm {
+function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readonly AffectedGuest[]): Alarm {
   const { entry } = input;
   const [first] = affected;
   const since = affected.flatMap(({ state }) => state.sinceMs ?? []);
-  const isOne = affected.length === 1;
-  const { withAge } = trouble;
+  const isSingleGuest = affected.length === 1;
+  const { withAge } = problem;
   return clusterAlarm(entry, {
-    kind: trouble.kind,
-    tone: trouble.tone,
+    kind: problem.kind,
+    tone: problem.tone,
     icon: first?.state.icon ?? 'error',
-    id: `${trouble.kind} ${entry.id} ${trouble.key}`,
-    about: isOne ? (first?.id ?? entry.id) : entry.id,
+    id: `${problem.kind} ${entry.id} ${problem.key}`,
+    recordId: isSingleGuest ? (first?.id ?? entry.id) : entry.id,
     subject: firstNames(
       affected.map(({ name }) => name),
       maxNames,
     ),
-    what: trouble.what,
-    ...(withAge === undefined ? {} : { timedWhat: timedText((age) => withAge({ age })) }),
+    condition: problem.condition,
+    ...(withAge === undefined ? {} : { timedCondition: timedText((age) => withAge({ age })) }),
     sinceMs: since.length === 0 ? null : Math.min(...since),
-    cost:
-      trouble.cost === 'down' ? alarmMessages.guestsDown.message({ count: affected.length }) : trouble.cost,
-    meaning: trouble === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
+    impact:
+      problem.impact === 'down' ? alarmMessages.guestsDown.message({ count: affected.length }) : problem.impact,
+    explanation: problem === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     namesGuestInHeadline: true,
     namesAllGuests: affected.length <= maxNames,
     actions: [
-      ...(isOne && first !== undefined
+      ...(isSingleGuest && first !== undefined
         ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
         : []),
-      ...remedy(input, trouble, affected),
+      ...remedyButtons(input, problem, affected),
     ],
   });
 }

@@ -10,18 +10,18 @@ export interface GuestNames {
   readonly name: string;
 }
 
-const known = new WeakMap<Guest, GuestNames>();
+const cache = new WeakMap<Guest, GuestNames>();
 
 /**
  * Returns the names of a guest. They are cached per record, because an offline node or a full storage can affect
  * thousands.
  */
 export function namesOf(guest: Guest): GuestNames {
-  const names = known.get(guest) ?? {
+  const names = cache.get(guest) ?? {
     label: guestLabel(guest),
     name: nameText(guest.name ?? String(guest.vmid)),
   };
-  known.set(guest, names);
+  cache.set(guest, names);
   return names;
 }
 
@@ -31,10 +31,10 @@ export function resourceNames(resource: HaResource): GuestNames {
 }
 
 /** Compares guests or HA resources by the VMID in their id, which is much faster than a natural sort. */
-export function byNumber(a: { readonly id: string }, b: { readonly id: string }): number {
-  return numberIn(a.id) - numberIn(b.id);
+export function byVmid(a: { readonly id: string }, b: { readonly id: string }): number {
+  return vmidOf(a.id) - vmidOf(b.id);
 }
 
-function numberIn(id: string): number {
+function vmidOf(id: string): number {
   return Number(id.slice(Math.max(id.lastIndexOf('/'), id.lastIndexOf(':')) + 1));
 }

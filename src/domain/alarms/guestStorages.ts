@@ -15,13 +15,13 @@ export function diskStorages({ ties }: Guest): string[] {
  *
  * @param tone limits the list to storages with this tone, and omits their states because they have their own alarms.
  */
-export function storagesText(
+export function describeGuestStorages(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   guestIds: readonly string[],
   tone?: Tone,
 ): string | null {
   const guests = guestIds.flatMap((id) => source.guest(id) ?? []);
-  const places = new Set(
+  const locations = new Set(
     guests.flatMap((guest) => diskStorages(guest).map((name) => `${name}@${guest.node}`)),
   );
   const used = [...source.index(entry.id).ids.storage].flatMap((id) => {
@@ -29,7 +29,7 @@ export function storagesText(
     const state = source.health(id)?.state;
     return state !== undefined &&
       state.tone === (tone ?? state.tone) &&
-      storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
+      storage?.nodes.some((node) => locations.has(`${storage.name}@${node}`))
       ? [
           {
             rank: toneRank[state.tone],

@@ -5,7 +5,7 @@ import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 
 /** The status of the guests and HA resources on an offline node. */
-export interface LossFacts {
+export interface RecoveryStatus {
   /** The predicted outcomes of its HA resources; `null` until the prediction is available. */
   readonly outcomes: readonly ResourceOutcome[] | null;
   /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
@@ -17,7 +17,7 @@ export interface LossFacts {
   /** How many of its running guests were moved to other nodes, and how many of those are running or starting. */
   readonly moved: { readonly all: number; readonly running: number; readonly starting: number };
   /** The number of guests for which it is unknown whether they were running. */
-  readonly unsure: number;
+  readonly unknownCount: number;
   /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
   readonly recoveryAtMs: number | null;
 }
@@ -25,16 +25,16 @@ export interface LossFacts {
 const maxNames = 3;
 
 /** Describes what has happened and what will happen to the guests of an offline node. */
-export function lossSentence(facts: LossFacts, nowMs: number): string {
+export function describeRecovery(status: RecoveryStatus, nowMs: number): string {
   const sentences = [
-    ...describeMovedGuests(facts),
-    ...describeHaGuests(facts, nowMs),
-    ...describeOtherGuests(facts),
+    ...describeMovedGuests(status),
+    ...describeHaGuests(status, nowMs),
+    ...describeOtherGuests(status),
   ];
   return sentences.length === 0 ? messages.noGuests() : sentences.join(' ');
 }
 
-function describeMovedGuests({ moved: { all, running, starting } }: LossFacts): string[] {
+function describeMovedGuests({ moved: { all, running, starting } }: RecoveryStatus): string[] {
   const count = all - starting;
   const recovered =
     running === count ? messages.recovered({ count }) : messages.partlyRecovered({ running, count });
@@ -44,8 +44,8 @@ function describeMovedGuests({ moved: { all, running, starting } }: LossFacts): 
   ];
 }
 
-function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
-  const { outcomes, managed } = facts;
+function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
+  const { outcomes, managed } = status;
   if (managed.size === 0) return [];
   if (outcomes === null) return [messages.calculating({ count: managed.size })];
   const recovering = outcomes.filter(({ fate }) => fate === 'recovers');
@@ -57,7 +57,7 @@ function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
   return [
     ...describeRestarts(
       recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
-      facts,
+      status,
       nowMs,
     ),
     ...blocked.slice(0, maxNames).map(describeBlockedGuest),
@@ -70,7 +70,7 @@ function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
 
 function describeRestarts(
   names: readonly string[],
-  { recoveryAtMs, failingStorages }: LossFacts,
+  { recoveryAtMs, failingStorages }: RecoveryStatus,
   nowMs: number,
 ): string[] {
   if (names.length === 0) return [];
@@ -87,10 +87,10 @@ function describeBlockedGuest({ name, sid, fate, why }: ResourceOutcome): string
   return plainText(format({ name: name ?? sid, reason: why ?? '' }).trimEnd(), 220);
 }
 
-function describeOtherGuests({ unmanaged, unsure }: LossFacts): string[] {
+function describeOtherGuests({ unmanaged, unknownCount }: RecoveryStatus): string[] {
   const count = unmanaged.length;
   return [
     ...(count === 0 ? [] : [messages.unmanaged({ count, names: firstNames(unmanaged, maxNames) })]),
-    ...(unsure === 0 ? [] : [messages.unknownGuests({ count: unsure })]),
+    ...(unknownCount === 0 ? [] : [messages.unknownGuests({ count: unknownCount })]),
   ];
 }

@@ -1,8 +1,8 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
-import type { NodeLoss } from '../model/nodeLosses.ts';
-import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.ts';
+import type { NodeOutage } from '../model/nodeLosses.ts';
+import { isMaintenanceRequested, isOutageStartKnown, isNodeOffline } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -11,8 +11,8 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { AlarmContext } from './clusterScene.ts';
-import { lossSentence } from './lossWords.ts';
-import { lostGuests } from './lostGuests.ts';
+import { describeRecovery } from './lossWords.ts';
+import { offlineNodeGuests } from './lostGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 /**
@@ -23,46 +23,46 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
   const { source, entry, context } = input;
   const alarms = [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
-    const loss = source.lossOf(id);
-    if (node === undefined || loss === undefined || isNodeLost(node) !== true) return [];
-    return isExpected(node, loss) || source.shutdownOf(entry.id, node.name) !== null
+    const outage = source.outageOf(id);
+    if (node === undefined || outage === undefined || isNodeOffline(node) !== true) return [];
+    return isExpected(node, outage) || source.shutdownOf(entry.id, node.name) !== null
       ? []
-      : [lostNode(input, id, node, loss)];
+      : [offlineNodeAlarm(input, id, node, outage)];
   });
   const [first, ...others] = alarms;
   if (first === undefined || context.quorum.tone !== 'warn') return alarms;
-  return [{ ...first, meaning: `${first.meaning} ${messages.noMarginLeft()}` }, ...others];
+  return [{ ...first, explanation: `${first.explanation} ${messages.noMarginLeft()}` }, ...others];
 }
 
 /** Whether the node was removed from the cluster or drained for maintenance. */
-function isExpected(node: ClusterNode, loss: NodeLoss): boolean {
+function isExpected(node: ClusterNode, outage: NodeOutage): boolean {
   if (node.haState === 'gone') return true;
   if (node.haState === 'fence') return false;
-  return isDeclared(node) && loss.wasDrained;
+  return isMaintenanceRequested(node) && outage.wasDrained;
 }
 
-function lostNode(input: AlarmContext, id: string, node: ClusterNode, loss: NodeLoss): Alarm {
+function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, outage: NodeOutage): Alarm {
   const { source, entry, nowMs } = input;
-  const lost = lostGuests(input, [node.name]);
-  const { down, unsure, moved } = lost;
-  const mayBeOlder = node.lostSinceMs !== null && !isLossMomentKnown(node);
+  const affected = offlineNodeGuests(input, [node.name]);
+  const { down, unknownCount: unsure, moved } = affected;
+  const mayBeOlder = node.lostSinceMs !== null && !isOutageStartKnown(node);
   return clusterAlarm(entry, {
     kind: 'nodeLost',
     tone: 'fail',
     icon: 'debug-disconnect',
-    about: id,
+    recordId: id,
     subject: nameText(node.name),
-    what: messages.offline,
+    condition: messages.offline,
     ...(mayBeOlder
-      ? { mayBeOlder, timedWhat: timedText((age) => messages.offlineWithMinimumAge({ age })) }
+      ? { mayBeOlder, timedCondition: timedText((age) => messages.offlineWithMinimumAge({ age })) }
       : {}),
     sinceMs:
-      node.lostSinceMs === null ? loss.seenMs : source.toConsoleTime(entry.connection.id, node.lostSinceMs),
-    cost: describeImpact(down.length, unsure, isListKnown(source, entry)),
-    meaning: lossSentence(lost, nowMs),
+      node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs),
+    impact: describeImpact(down.length, unsure, isListKnown(source, entry)),
+    explanation: describeRecovery(affected, nowMs),
     nextStep: stateMessages.checkPowerAndNetwork(),
     guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),
-    haIsDone: node.haState !== 'fence' && !lost.isWaiting && moved.all > 0 && moved.running === moved.all,
+    isRecoveryFinished: node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
       operationButton('wake_node', [id]),

@@ -1,16 +1,16 @@
 import { firstNames } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { isMeantToRun } from '../states/haResourceStates.ts';
-import { plannedOffline, type ShutdownMode } from '../states/nodeStates.ts';
+import { shouldBeRunning } from '../states/haResourceStates.ts';
+import { plannedOfflineState, type ShutdownMode } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
-import { byNumber, namesOf } from './guestNames.ts';
-import { lossSentence } from './lossWords.ts';
-import { lostGuests } from './lostGuests.ts';
+import { byVmid, namesOf } from './guestNames.ts';
+import { describeRecovery } from './lossWords.ts';
+import { offlineNodeGuests } from './lostGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 const maxNames = 3;
@@ -22,15 +22,15 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
     const node = source.node(id);
     const mode = source.shutdownOf(entry.id, node?.name ?? null);
     if (node === undefined || mode === null) return [];
-    const phase = source.lossOf(id) === undefined ? whileShuttingDown : whileOffline;
+    const phase = source.outageOf(id) === undefined ? whileShuttingDown : whileOffline;
     const { guests, ...details } = phase(input, id, node, mode);
     if (guests.length === 0) return [];
     return clusterAlarm(entry, {
       ...details,
       kind: 'plannedOutage',
-      about: id,
+      recordId: id,
       subject: nameText(node.name),
-      cost: alarmMessages.guestsDown.message({ count: guests.length }),
+      impact: alarmMessages.guestsDown.message({ count: guests.length }),
       guests: guests.map((guest) => ({ id: guest.id, label: guest.label, name: guest.name })),
     });
   });
@@ -48,10 +48,10 @@ function whileShuttingDown(
   const guests = [...source.index(entry.id).resourcesOn(node.name)]
     .flatMap((resourceId) => {
       const [resource, guest] = [source.resource(resourceId), source.guestOf(resourceId)];
-      if (resource === undefined || guest?.status !== 'stopped' || !isMeantToRun(resource)) return [];
+      if (resource === undefined || guest?.status !== 'stopped' || !shouldBeRunning(resource)) return [];
       return { id: source.guestId(entry.id, guest.vmid), ...namesOf(guest) };
     })
-    .sort(byNumber);
+    .sort(byVmid);
   const names = firstNames(
     guests.map(({ name }) => name),
     maxNames,
@@ -59,9 +59,9 @@ function whileShuttingDown(
   return {
     tone: 'warn',
     icon: 'debug-stop',
-    what: messages.shuttingDown,
+    condition: messages.shuttingDown,
     sinceMs: null,
-    meaning:
+    explanation:
       mode === 'freeze'
         ? messages.shuttingDownFreezeExplanation({ names })
         : messages.shuttingDownFailoverExplanation({ names }),
@@ -73,26 +73,26 @@ function whileShuttingDown(
 }
 
 function whileOffline(input: AlarmContext, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
-  const lost = lostGuests(input, [node.name]);
-  const { icon, nextStep } = plannedOffline(mode, null);
-  const isStranded = lost.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+  const affected = offlineNodeGuests(input, [node.name]);
+  const { icon, nextStep } = plannedOfflineState(mode, null);
+  const hasUnrecoverableGuest = affected.outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
   const names = firstNames(
-    lost.down.map(({ name }) => name),
+    affected.down.map(({ name }) => name),
     maxNames,
   );
   return {
-    tone: isStranded ? 'fail' : 'warn',
+    tone: hasUnrecoverableGuest ? 'fail' : 'warn',
     icon,
-    what: messages.plannedOffline,
-    timedWhat: timedText((age) => messages.plannedOfflineWithAge({ age })),
+    condition: messages.plannedOffline,
+    timedCondition: timedText((age) => messages.plannedOfflineWithAge({ age })),
     sinceMs: input.source.health(id)?.state.sinceMs ?? null,
-    meaning:
-      mode === 'freeze' && !lost.isWaiting && lost.moved.all === 0
-        ? messages.frozenGuests({ count: lost.down.length, names })
-        : lossSentence(lost, input.nowMs),
+    explanation:
+      mode === 'freeze' && !affected.isWaiting && affected.moved.all === 0
+        ? messages.frozenGuests({ count: affected.down.length, names })
+        : describeRecovery(affected, input.nowMs),
     nextStep: nextStep ?? '',
-    guests: lost.down,
-    namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.outcomes !== null,
+    guests: affected.down,
+    namesAllGuests: affected.down.length <= maxNames && affected.moved.starting === 0 && affected.outcomes !== null,
     actions: [operationButton('wake_node', [id])],
   };
 }

@@ -3,7 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { restartsElsewhere } from '../states/haResourceStates.ts';
+import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -11,40 +11,40 @@ import { operationButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmContext } from './clusterScene.ts';
-import { byNumber, namesOf, resourceNames } from './guestNames.ts';
-import { lossSentence } from './lossWords.ts';
-import { lostGuests } from './lostGuests.ts';
+import { byVmid, namesOf, resourceNames } from './guestNames.ts';
+import { describeRecovery } from './lossWords.ts';
+import { offlineNodeGuests } from './lostGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 
 /** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
 export function quorumAlarms(input: AlarmContext): Alarm[] {
-  if (!input.context.badQuorumIsCurrent) return [];
-  return [input.entry.record.quorum.state === 'split' ? splitAlarm(input) : lossAlarm(input)];
+  if (!input.context.hasCurrentQuorumFailure) return [];
+  return [input.entry.record.quorum.state === 'split' ? splitAlarm(input) : noQuorumAlarm(input)];
 }
 
 function splitAlarm(input: AlarmContext): Alarm {
   const { source, entry, context } = input;
-  const side = (isQuorate: boolean): string[] => [
+  const partition = (isQuorate: boolean): string[] => [
     ...new Set(
       entry.record.quorum.views
         .filter(({ quorate }) => quorate === isQuorate)
         .map(({ node, endpoint }) => node ?? endpoint),
     ),
   ];
-  const [minority, majority] = [side(false), side(true)];
+  const [minority, majority] = [partition(false), partition(true)];
   // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
-    context.lastKnown === null ? source.lostNodes(entry.id).filter((node) => !minority.includes(node)) : [];
+    context.lastKnown === null ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node)) : [];
   const guests = guestsOn(input, [...minority, ...missing]);
   const common = { ...fieldsFromState(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
-    cost:
+    impact:
       guests.length === 0
         ? messages.nodesIsolated.message({ nodes: nodesText(minority) })
         : messages.guestsIsolated.message({ count: guests.length }),
-    meaning: [
+    explanation: [
       messages.partitionExplanation({
         minority: nodesText(minority),
         count: minority.length,
@@ -53,33 +53,33 @@ function splitAlarm(input: AlarmContext): Alarm {
       ...(missing.length === 0
         ? []
         : [messages.alsoUnreachable({ nodes: nodesText(missing), count: missing.length })]),
-      ...resetText(input, minority),
-      ...recoveryText(input, [...guardedNodes(input, minority), ...missing]),
+      ...describeSelfFencing(input, minority),
+      ...describePartitionRecovery(input, [...selfFencingNodes(input, minority), ...missing]),
     ].join(' '),
     guests,
   });
 }
 
 /** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
-function recoveryText(input: AlarmContext, nodes: readonly string[]): string[] {
+function describePartitionRecovery(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.context.lastKnown !== null) return [];
-  const lost = lostGuests(input, nodes);
-  return lost.down.length + lost.moved.all === 0 ? [] : [lossSentence(lost, input.nowMs)];
+  const offline = offlineNodeGuests(input, nodes);
+  return offline.down.length + offline.moved.all === 0 ? [] : [describeRecovery(offline, input.nowMs)];
 }
 
-function lossAlarm(input: AlarmContext): Alarm {
+function noQuorumAlarm(input: AlarmContext): Alarm {
   const { source, entry, context } = input;
   const { quorum } = entry.record;
-  const lost = source.lostNodes(entry.id);
+  const offline = source.offlineNodes(entry.id);
   const online = [...source.index(entry.id).ids.node]
     .flatMap((id) => source.node(id)?.name ?? [])
-    .filter((name) => !lost.includes(name));
+    .filter((name) => !offline.includes(name));
   const atRisk = [
     ...haGuests(source, entry.id),
-    ...guestsOn(input, [...lost, ...guardedNodes(input, online)]),
+    ...guestsOn(input, [...offline, ...selfFencingNodes(input, online)]),
   ];
-  const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
-  const unseenGuests = guestsOn(input, lost).length;
+  const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byVmid);
+  const unreachableGuestCount = guestsOn(input, offline).length;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
@@ -87,30 +87,30 @@ function lossAlarm(input: AlarmContext): Alarm {
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
-    cost:
+    impact:
       guests.length === 0 ? messages.readOnly : alarmMessages.guestsAtRisk.message({ count: guests.length }),
-    meaning: [
+    explanation: [
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
-      ...(lost.length === 0
+      ...(offline.length === 0
         ? []
-        : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
-      ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
-      ...resetText(input, online),
+        : [messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })]),
+      ...(unreachableGuestCount === 0 ? [] : [messages.unreachableGuests({ count: unreachableGuestCount })]),
+      ...describeSelfFencing(input, online),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
-    actions: lost.length === 0 ? [] : [wakeButton(lost.map((name) => source.nodeId(entry.id, name)))],
+    actions: offline.length === 0 ? [] : [wakeButton(offline.map((name) => source.nodeId(entry.id, name)))],
   });
 }
 
-function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'what' | 'timedWhat'> {
-  if (quorum.votes === null) return { what: messages.noQuorum };
+function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
+  if (quorum.votes === null) return { condition: messages.noQuorum };
   const votes = votesText(quorum);
   return {
-    what: messages.noQuorumWithVotes.message({ votes }),
-    timedWhat: timedText((age) => messages.noQuorumWithVotesAndAge({ age, votes })),
+    condition: messages.noQuorumWithVotes.message({ votes }),
+    timedCondition: timedText((age) => messages.noQuorumWithVotesAndAge({ age, votes })),
   };
 }
 
@@ -131,27 +131,27 @@ function guestsOn({ source, entry }: AlarmContext, nodes: readonly string[]): Al
         ? []
         : [{ id, ...namesOf(guest) }];
     })
-    .sort(byNumber);
+    .sort(byVmid);
 }
 
 /** Returns the nodes that will self-fence without quorum: those with an active HA manager or LRM. */
-function guardedNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
+function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
   const { master } = entry.record;
   return nodes.filter((node) => {
     const lrm = source.node(source.nodeId(entry.id, node))?.lrm;
     if (master.node === node && master.state === 'active') return true;
-    return lrm?.watchdog === 'active' || lrm?.state === 'active' || source.index(entry.id).busyOn(node) !== 0;
+    return lrm?.watchdog === 'active' || lrm?.state === 'active' || source.index(entry.id).pendingResourcesOn(node) !== 0;
   });
 }
 
 /** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
-function resetText(input: AlarmContext, nodes: readonly string[]): string[] {
+function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.entry.record.fencing.state === 'disarmed') return [];
-  const guarded = guardedNodes(input, nodes);
-  const count = guestsOn(input, guarded).length;
+  const selfFencing = selfFencingNodes(input, nodes);
+  const count = guestsOn(input, selfFencing).length;
   return [
-    count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(guarded), count }),
+    count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(selfFencing), count }),
   ];
 }
 
@@ -163,15 +163,15 @@ const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tls
  * node.
  */
 function describeRejectedNodes({ views }: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
-  const nodesWhere = (isSo: (code: string) => boolean): string[] =>
+  const nodesWhere = (matches: (code: string) => boolean): string[] =>
     views.flatMap(({ node, endpoint, quorate, error }) =>
-      quorate === null && error !== null && isSo(error.code) ? [nameText(node ?? endpoint)] : [],
+      quorate === null && error !== null && matches(error.code) ? [nameText(node ?? endpoint)] : [],
     );
-  const byUs = nodesWhere((code) => certificateErrorCodes.has(code));
-  const byThem = nodesWhere((code) => code === 'unauthorized');
-  if (byUs.length + byThem.length === 0) return null;
-  const nodes = [...byUs, ...byThem].join(', ');
-  return byUs.length > 0
+  const certificateErrors = nodesWhere((code) => certificateErrorCodes.has(code));
+  const tokenErrors = nodesWhere((code) => code === 'unauthorized');
+  if (certificateErrors.length + tokenErrors.length === 0) return null;
+  const nodes = [...certificateErrors, ...tokenErrors].join(', ');
+  return certificateErrors.length > 0
     ? {
         caveat: messages.certificateRejected({ nodes }),
         nextStep: messages.certificateRejectedNextStep({ nodes }),
@@ -191,13 +191,13 @@ function wakeButton(ids: readonly string[]): ActionButton {
 function haGuests(source: AlarmContext['source'], clusterId: string): AlarmGuest[] {
   return [...source.index(clusterId).ids.ha].flatMap((id) => {
     const resource = source.resource(id);
-    if (resource === undefined || resource.vmid === null || !restartsElsewhere(resource)) return [];
+    if (resource === undefined || resource.vmid === null || !isRecoverable(resource)) return [];
     return [{ id: source.guestId(clusterId, resource.vmid), ...resourceNames(resource) }];
   });
 }
 
 /** Returns alarms for votes that are missing while the cluster still has quorum. */
-export function voteAlarms({ entry, context, hasLostNodes }: AlarmContext): Alarm[] {
+export function voteAlarms({ entry, context, hasOfflineNodes: hasLostNodes }: AlarmContext): Alarm[] {
   const { quorum, device } = context;
   const { margin, state, votes, expectedVotes } = entry.record.quorum;
   const alarms: Alarm[] = [];
@@ -206,8 +206,8 @@ export function voteAlarms({ entry, context, hasLostNodes }: AlarmContext): Alar
       clusterAlarm(entry, {
         ...fieldsFromState(device),
         kind: 'deviceLost',
-        what: messages.deviceDisconnected,
-        cost: marginMessage(margin),
+        condition: messages.deviceDisconnected,
+        impact: marginMessage(margin),
       }),
     );
   // An offline node or a disconnected device already has its own alarm.
@@ -216,8 +216,8 @@ export function voteAlarms({ entry, context, hasLostNodes }: AlarmContext): Alar
       clusterAlarm(entry, {
         ...fieldsFromState(quorum),
         kind: 'marginGone',
-        what: messages.noMargin,
-        cost:
+        condition: messages.noMargin,
+        impact:
           votes === null || expectedVotes === null
             ? null
             : messages.votesPresent.message({ votes, expected: expectedVotes }),

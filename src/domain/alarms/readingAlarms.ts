@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { defaultTimedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/connectedRecords.ts';
-import { unreadParts } from '../model/unreadParts.ts';
+import { describeMissingSections } from '../model/unreadParts.ts';
 import { failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
@@ -16,7 +16,7 @@ import type { AlarmContext } from './clusterScene.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 
 /** How long the first request may take before the server counts as unresponsive. */
-const firstReadMs = 10_000;
+const firstResponseTimeoutMs = 10_000;
 /** How long a list may fail before its data counts as unknown: two polls at the default interval. */
 const briefFailureMs = 10_000;
 
@@ -31,39 +31,39 @@ const lastQuorumImpacts = {
 
 /** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
 export function connectivityAlarms(input: AlarmContext): Alarm[] {
-  const { lastKnown, badQuorumIsCurrent } = input.context;
+  const { lastKnown, hasCurrentQuorumFailure: badQuorumIsCurrent } = input.context;
   const { record, connection } = input.entry;
   // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
-  const broken = brokenBy(connection, input.nowMs);
-  if (broken !== null) return [unreachableAlarm(input, broken, true)];
+  const failure = connectionFailure(connection, input.nowMs);
+  if (failure !== null) return [unreachableAlarm(input, failure, true)];
   if (lastKnown === null || lastKnown === 'noQuorum' || badQuorumIsCurrent) return [];
-  if (lastKnown === 'quorumUnknown') return [quorumUnknown(input)];
+  if (lastKnown === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
   return isFirstRead ? [] : [unreachableAlarm(input, error, false)];
 }
 
 /** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
-function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServers: boolean): Alarm {
+function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServerFailure: boolean): Alarm {
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
-  const shown = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
-  const common = { cost: unseenGuests(input) ?? lastQuorumImpacts[record.quorum.state] };
+  const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
+  const common = { cost: unknownGuestsImpact(input) ?? lastQuorumImpacts[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
       kind: 'unreachable',
       tone: 'fail',
       icon: freshness.icon,
-      what: messages.noData,
+      condition: messages.noData,
       sinceMs: readAtMs ?? failedSinceMs(input),
-      meaning: `${messages.noDataExplanation()} ${shown}`.trimEnd(),
+      explanation: `${messages.noDataExplanation()} ${dataAgeNote}`.trimEnd(),
       nextStep: freshness.nextStep ?? '',
       actions: [testButton(connection)],
     });
-  const { what, why, next, buttons } = explain(error, connection, nowMs, isServers ? undefined : record.name);
+  const { summary: what, cause: why, nextStep: next, buttons } = explain(error, connection, nowMs, isServerFailure ? undefined : record.name);
   const isRejected = isRejection(error.code);
   const state = failureState(error, null, nowMs);
   return clusterAlarm(entry, {
@@ -71,10 +71,10 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     kind: isRejected ? 'connection' : 'unreachable',
     tone: isRejected ? toneOf(error) : 'fail',
     icon: state.icon,
-    what: isRejected ? labelMessage(state) : messages.unreachable,
-    ...(isRejected ? { timedWhat: defaultTimedText(state.label) } : {}),
+    condition: isRejected ? labelMessage(state) : messages.unreachable,
+    ...(isRejected ? { timedCondition: defaultTimedText(state.label) } : {}),
     sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(input)),
-    meaning: [isServers || isRejected ? '' : silenceText(record), what, why ?? '', shown]
+    explanation: [isServerFailure || isRejected ? '' : describeFailingAddresses(record), what, why ?? '', dataAgeNote]
       .filter((part) => part !== '')
       .join(' '),
     nextStep: next,
@@ -83,27 +83,27 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
 }
 
 /** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
-function silenceText({ endpoints }: AlarmContext['entry']['record']): string {
+function describeFailingAddresses({ endpoints }: AlarmContext['entry']['record']): string {
   const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
   return isAll ? messages.allAddressesFail({ count: endpoints.length }) : '';
 }
 
-function quorumUnknown(input: AlarmContext): Alarm {
+function quorumUnknownAlarm(input: AlarmContext): Alarm {
   const { quorum } = input.context;
   return clusterAlarm(input.entry, {
     kind: 'unreachable',
     tone: 'fail',
     icon: 'question',
-    what: messages.quorumUnknown,
+    condition: messages.quorumUnknown,
     sinceMs: failedSinceMs(input),
-    cost: unseenGuests(input),
-    meaning: quorum.explanation,
+    impact: unknownGuestsImpact(input),
+    explanation: quorum.explanation,
     nextStep: quorum.nextStep ?? '',
     actions: [testButton(input.entry.connection)],
   });
 }
 
-function unseenGuests({ source, entry }: AlarmContext): Message | null {
+function unknownGuestsImpact({ source, entry }: AlarmContext): Message | null {
   const guests = source.index(entry.id).tallies.guest.total;
   return guests === 0 ? null : messages.guestsUnknown.message({ count: guests });
 }
@@ -113,7 +113,7 @@ function failedSinceMs({ source, entry }: AlarmContext): number | null {
   const { freshness, sections } = entry.record;
   const errors = [freshness.error, sections.status.error, sections.haStatus.error];
   const times = errors.flatMap((error) => error?.sinceMs ?? []);
-  return times.length === 0 ? null : source.toConsoleTime(entry.connection.id, Math.min(...times));
+  return times.length === 0 ? null : source.toLocalTime(entry.connection.id, Math.min(...times));
 }
 
 function testButton({ id }: ModelConnection): ActionButton {
@@ -124,7 +124,7 @@ function testButton({ id }: ModelConnection): ActionButton {
 }
 
 /** Returns the error that broke the connection to the server; `null` if it works or has failed only briefly. */
-function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): FleetError | null {
+function connectionFailure({ connection: { state } }: ModelConnection, nowMs: number): FleetError | null {
   if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
   const { error } = state;
   const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
@@ -132,27 +132,27 @@ function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): Fl
 }
 
 /** The lists that report nodes and HA resources. */
-const haLists = ['status', 'haStatus', 'haResources'] as const;
+const haSections = ['status', 'haStatus', 'haResources'] as const;
 
 /** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
-export function partAlarms({ source, entry, hasLostNodes, nowMs }: AlarmContext): Alarm[] {
+export function incompleteDataAlarms({ source, entry, hasOfflineNodes: hasLostNodes, nowMs }: AlarmContext): Alarm[] {
   const { record, connection } = entry;
   const serverMs = nowMs - source.clockOffsetMs(connection.id);
-  const unread = haLists.flatMap((name) => {
+  const missing = haSections.flatMap((name) => {
     const sinceMs = record.sections[name].error?.sinceMs ?? null;
-    return sinceMs !== null && serverMs - sinceMs < briefFailureMs ? [] : unreadParts(record, [name]);
+    return sinceMs !== null && serverMs - sinceMs < briefFailureMs ? [] : describeMissingSections(record, [name]);
   });
   // Resources on an offline node are unknown for that reason, and the node has its own alarm.
   const unknown = hasLostNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
-  if (unread.length === 0 && unknown === 0) return [];
+  if (missing.length === 0 && unknown === 0) return [];
   return [
     clusterAlarm(entry, {
       kind: 'partUnread',
       tone: 'unknown',
       icon: 'question',
-      what: messages.haIncomplete,
-      cost: unknown === 0 ? null : messages.haResourcesUnknown.message({ count: unknown }),
-      meaning: unread.length === 0 ? messages.haResourcesUnknownExplanation() : unread.join(' '),
+      condition: messages.haIncomplete,
+      impact: unknown === 0 ? null : messages.haResourcesUnknown.message({ count: unknown }),
+      explanation: missing.length === 0 ? messages.haResourcesUnknownExplanation() : missing.join(' '),
       nextStep: messages.haIncompleteNextStep(),
       actions: [refreshButton],
     }),
@@ -169,10 +169,10 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     connectionId: connection.id,
     clusterId: null,
     guests: [],
-    haIsDone: false,
+    isRecoveryFinished: false,
     acknowledged: null,
   };
-  if (state.kind === 'connecting' && nowMs - state.sinceMs > firstReadMs)
+  if (state.kind === 'connecting' && nowMs - state.sinceMs > firstResponseTimeoutMs)
     return {
       ...common,
       kind: 'connection',
@@ -181,7 +181,7 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
       subject: null,
       ...alarmTextFields(messages.noResponse, null),
       sinceMs: state.sinceMs,
-      meaning: messages.noResponseExplanation(),
+      explanation: messages.noResponseExplanation(),
       nextStep: stateMessages.testConnection(),
       actions: [testButton(connection)],
     };
@@ -195,10 +195,10 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     icon: view.icon,
     subject: null,
     ...alarmTextFields(labelMessage(view), messages.clustersNotMonitored),
-    timedWhat: defaultTimedText(view.label),
+    timedCondition: defaultTimedText(view.label),
     sinceMs: isRejection(state.error.code) ? null : state.error.sinceMs,
-    meaning: [text.what, text.why ?? ''].filter((part) => part !== '').join(' '),
-    nextStep: text.next,
+    explanation: [text.summary, text.cause ?? ''].filter((part) => part !== '').join(' '),
+    nextStep: text.nextStep,
     actions: text.buttons,
   };
 }
@@ -214,7 +214,7 @@ function explain(error: FleetError, connection: ModelConnection, nowMs: number, 
     connectionName: connection.name,
     connectionId: connection.id,
     clusterName,
-    hasServer: connection.kind === 'aggregator',
+    isOnAggregator: connection.kind === 'aggregator',
     serverVersion: capabilities?.version,
     retryAtMs: state.kind === 'waiting' ? state.retryAtMs : null,
     nowMs,

@@ -16,7 +16,7 @@ import { haAlarmMessages } from './haAlarmMessages.ts';
  * failure.
  */
 export function riskAlarms(input: AlarmContext): Alarm[] {
-  return [...ruleAlarms(input), ...findingAlarms(input), ...spareAlarms(input)];
+  return [...ruleAlarms(input), ...findingAlarms(input), ...failureToleranceAlarms(input)];
 }
 
 function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
@@ -31,10 +31,10 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
         ...fieldsFromState(state),
         kind: 'ruleBroken',
         tone: 'warn',
-        about: id,
+        recordId: id,
         subject: haAlarmMessages.rule({ name: nameText(rule.name) }),
-        what: isRejected(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
-        cost: ruleImpact(guests),
+        condition: isRejected(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
+        impact: ruleImpact(guests),
         namesGuestInHeadline: guests.length === 1,
         guests,
         actions: [
@@ -63,35 +63,35 @@ function guestOf({ source, entry }: Pick<AlarmContext, 'source' | 'entry'>, sid:
 }
 
 /** Findings that other alarms already cover. */
-const alarmedElsewhere: ReadonlySet<FindingCode> = new Set(['disarmed-long', 'unknown-guest', 'not-checked']);
+const coveredByOtherAlarms: ReadonlySet<FindingCode> = new Set(['disarmed-long', 'unknown-guest', 'not-checked']);
 
 function findingAlarms({ source, entry }: AlarmContext): Alarm[] {
   const { problems } = source.index(entry.id);
   const scope = entry.id.slice('cluster:'.length);
-  const isReported = ({ code, severity, subjects }: Finding): boolean =>
+  const isSkipped = ({ code, severity, subjects }: Finding): boolean =>
     severity === 'information' ||
     severity === 'unknown' ||
-    alarmedElsewhere.has(code) ||
+    coveredByOtherAlarms.has(code) ||
     subjects.rules.some((name) => problems.has(`rule:${scope}/${name}`));
   return (source.findings(entry.id) ?? [])
-    .filter((finding) => !isReported(finding))
+    .filter((finding) => !isSkipped(finding))
     .map((finding) =>
       clusterAlarm(entry, {
         kind: 'finding',
         id: `finding ${entry.id} ${finding.id}`,
         tone: finding.severity === 'error' ? 'fail' : 'warn',
         icon: 'warning',
-        what: { code: finding.code, params: finding.params, text: finding.title },
-        meaning: finding.explanation,
+        condition: { code: finding.code, params: finding.params, text: finding.title },
+        explanation: finding.explanation,
         nextStep: finding.nextStep,
         guests: finding.subjects.sids.map((sid) => guestOf({ source, entry }, sid)),
-        actions: mending({ source, entry }, finding),
+        actions: fixButtons({ source, entry }, finding),
       }),
     );
 }
 
 /** Returns the button that fixes a finding, if a single operation can. */
-function mending(
+function fixButtons(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   { code, subjects: { sids, rules, groups } }: Finding,
 ): ActionButton[] {
@@ -102,7 +102,7 @@ function mending(
     return (kind === 'rule' ? source.rule(id) : source.group(id)) === undefined ? null : id;
   };
   const [rule, group] = [section('rule', rules), section('group', groups)];
-  if (misplaced.has(code) && guest !== undefined)
+  if (placementFindings.has(code) && guest !== undefined)
     return [
       {
         ...operationButton('migrate_with_ha', [guest.id]),
@@ -115,10 +115,10 @@ function mending(
 }
 
 /** Findings that can be fixed by migrating one of their guests. */
-const misplaced: ReadonlySet<FindingCode> = new Set(['apart-together', 'together-split', 'not-on-best-node']);
+const placementFindings: ReadonlySet<FindingCode> = new Set(['apart-together', 'together-split', 'not-on-best-node']);
 
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
-function spareAlarms({ source, entry, hasLostNodes }: AlarmContext): Alarm[] {
+function failureToleranceAlarms({ source, entry, hasOfflineNodes: hasLostNodes }: AlarmContext): Alarm[] {
   const tolerance = source.failureTolerance(entry.id);
   if (tolerance === undefined || !isProblemTone(tolerance.tone) || hasLostNodes) return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
@@ -127,8 +127,8 @@ function spareAlarms({ source, entry, hasLostNodes }: AlarmContext): Alarm[] {
       kind: 'noSpare',
       tone: 'warn',
       icon: tolerance.icon,
-      what: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },
-      meaning: [tolerance.explanation, ...tolerance.stranded].map((text) => plainText(text, 300)).join(' '),
+      condition: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },
+      explanation: [tolerance.explanation, ...tolerance.details].map((text) => plainText(text, 300)).join(' '),
       nextStep: tolerance.nextStep ?? '',
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),

@@ -1,7 +1,7 @@
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
-import { toConsoleId } from '../model/fleetIds.ts';
-import { nameOf } from '../text/actorName.ts';
+import { toFleetId } from '../model/fleetIds.ts';
+import { actorName } from '../text/actorName.ts';
 import type { StoredAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 
@@ -11,9 +11,9 @@ export function sharedAcknowledgements(
   { id, record, connection }: ClusterEntry,
 ): StoredAcknowledgement[] {
   return record.acknowledgements.map(({ alarm, by, atMs, guests }) => ({
-    alarmId: toConsoleId(connection.id, alarm),
-    by: nameOf(by),
-    atMs: source.toConsoleTime(connection.id, atMs),
+    alarmId: toFleetId(connection.id, alarm),
+    by: actorName(by),
+    atMs: source.toLocalTime(connection.id, atMs),
     guests: guests.map((vmid) => source.guestId(id, vmid)),
   }));
 }

@@ -5,7 +5,7 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -26,35 +26,35 @@ export function stackAlarms({ source, entry, context }: AlarmContext): Alarm[] {
       clusterAlarm(entry, {
         ...fieldsFromState(fencing),
         kind: 'haOff',
-        ...(isDisarmed(entry) ? { meaning: haAlarmMessages.disarmedExplanation() } : {}),
+        ...(isDisarmed(entry) ? { explanation: haAlarmMessages.disarmedExplanation() } : {}),
         ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
-        cost: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
+        impact: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
         actions: isDisarmed(entry) ? [operationButton('arm_ha', [entry.id])] : [],
       }),
     );
   const { node } = entry.record.master;
-  const isLost = node !== null && source.isLost(entry.id, node);
-  if (isProblemTone(master.tone) && !isLost)
+  const isMasterOffline = node !== null && source.isOffline(entry.id, node);
+  if (isProblemTone(master.tone) && !isMasterOffline)
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(master),
         kind: master.tone === 'fail' ? 'managerSilent' : 'nodeTrouble',
-        what: master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
+        condition: master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
         sinceMs: master.sinceMs,
-        cost: master.tone === 'fail' ? haAlarmMessages.masterUnresponsiveImpact : null,
+        impact: master.tone === 'fail' ? haAlarmMessages.masterUnresponsiveImpact : null,
       }),
     );
   return alarms;
 }
 
-function stackCondition({ state, resourceMode: mode }: HaFencing): Pick<AlarmDetails, 'what' | 'timedWhat'> {
-  if (state === 'disarmed') return { what: haAlarmMessages.disarmed };
-  if (state !== 'disarming') return { what: haAlarmMessages.standby };
-  if (mode === null) return { what: haAlarmMessages.disarming };
+function stackCondition({ state, resourceMode: mode }: HaFencing): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
+  if (state === 'disarmed') return { condition: haAlarmMessages.disarmed };
+  if (state !== 'disarming') return { condition: haAlarmMessages.standby };
+  if (mode === null) return { condition: haAlarmMessages.disarming };
   return {
-    what: haAlarmMessages.disarmingInMode.message({ mode }),
-    timedWhat: timedText((age) => haAlarmMessages.disarmingInModeWithAge({ age, mode })),
+    condition: haAlarmMessages.disarmingInMode.message({ mode }),
+    timedCondition: timedText((age) => haAlarmMessages.disarmingInModeWithAge({ age, mode })),
   };
 }
 
@@ -71,7 +71,7 @@ export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
   return [...index.ids.node].flatMap((id) => {
     const node = source.node(id);
     const state = source.health(id)?.state;
-    if (node === undefined || state === undefined || isNodeLost(node) === true) return [];
+    if (node === undefined || state === undefined || isNodeOffline(node) === true) return [];
     if (!isProblemTone(state.tone) && state.tone !== 'unknown') return [];
     const kind =
       state.tone === 'fail' ? 'nodeFailing' : state.tone === 'unknown' ? 'nodeSilent' : 'nodeTrouble';
@@ -80,11 +80,11 @@ export function memberAlarms({ source, entry }: AlarmContext): Alarm[] {
       clusterAlarm(entry, {
         ...fieldsFromState(state),
         kind,
-        about: id,
+        recordId: id,
         subject: nameText(node.name),
-        what: memberCondition(state),
+        condition: memberCondition(state),
         sinceMs: state.sinceMs,
-        cost:
+        impact:
           kind === 'nodeTrouble' || guests === 0
             ? null
             : alarmMessages.guestsAffected.message({ count: guests }),

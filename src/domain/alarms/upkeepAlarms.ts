@@ -13,7 +13,7 @@ import { namesOf } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
 /** A certificate raises an alarm 14 days before it expires. */
-const renewBeforeMs = 14 * 24 * 3_600_000;
+const expiryWarningMs = 14 * 24 * 3_600_000;
 
 /**
  * Returns alarms for backups that failed or completed with warnings. The latter are only listed, because data was
@@ -23,14 +23,14 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return (entry.record.failedBackups ?? []).map((backup) => {
     const { node, vmid, endMs, status, hasFailed, upid } = backup;
-    const guests = unsavedGuests(input, backup);
+    const guests = guestsWithoutBackup(input, backup);
     const [guest] = guests;
     const subject =
       vmid === null
         ? messages.backupOnNode({ node: nameText(node) })
         : messages.backupOfGuest({ guest: guest?.label ?? vmid });
     const ended = messages.backupEnded({
-      time: clockText(source.toConsoleTime(entry.connection.id, endMs)),
+      time: clockText(source.toLocalTime(entry.connection.id, endMs)),
       status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 120),
     });
     return clusterAlarm(entry, {
@@ -38,11 +38,11 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       id: `${hasFailed ? 'backupFailed' : 'backupWarned'} ${entry.id} ${upid}`,
       tone: 'warn',
       icon: 'archive',
-      about: source.nodeId(entry.id, node),
+      recordId: source.nodeId(entry.id, node),
       subject,
-      what: hasFailed ? messages.failed : messages.completedWithWarnings,
-      cost: backupCost(backup, guests.length),
-      meaning: `${ended} ${whatIsUnsaved(backup, guests.length)}`,
+      condition: hasFailed ? messages.failed : messages.completedWithWarnings,
+      impact: backupImpact(backup, guests.length),
+      explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
       nextStep: messages.backupNextStep(),
       guests: hasFailed ? guests : [],
       namesGuestInHeadline: vmid !== null,
@@ -64,17 +64,17 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
 }
 
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */
-function unsavedGuests(input: AlarmContext, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
+function guestsWithoutBackup(input: AlarmContext, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
   if (vmid === null && !hasFailed) return [];
   return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(input, { vmid: failed.vmid, node }));
 }
 
-function backupCost({ vmid, guests, mayBeFewer }: FailedBackup, count: number): Message | null {
+function backupImpact({ vmid, guests, mayBeFewer }: FailedBackup, count: number): Message | null {
   if (vmid !== null || count === 0) return null;
   return (guests === null || mayBeFewer ? messages.maxNotBackedUp : messages.notBackedUp).message({ count });
 }
 
-function whatIsUnsaved({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, count: number): string {
+function describeMissingBackups({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, count: number): string {
   if (!hasFailed) return messages.backupIncomplete();
   if (vmid === null && guests === null) return messages.anyGuestNotBackedUp();
   if (count === 0) return messages.unlistedGuest();
@@ -88,26 +88,26 @@ function whatIsUnsaved({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, co
 export function replicationAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const byTarget = new Map<string, FailedReplication[]>();
   for (const job of entry.record.failedReplications ?? [])
-    if (!source.isLost(entry.id, job.target))
+    if (!source.isOffline(entry.id, job.target))
       byTarget.set(job.target, [...(byTarget.get(job.target) ?? []), job]);
   return [...byTarget].map(([target, jobs]) => {
     const guests = jobs.flatMap(({ vmid }) => guestsOf({ source, entry }, { vmid, node: target }));
     const oldest = jobs.reduce(
-      (old, { lastSyncMs }) => Math.min(old, lastSyncMs ?? 0),
+      (earliest, { lastSyncMs }) => Math.min(earliest, lastSyncMs ?? 0),
       Number.POSITIVE_INFINITY,
     );
-    const ageMs = nowMs - source.toConsoleTime(entry.connection.id, oldest);
+    const ageMs = nowMs - source.toLocalTime(entry.connection.id, oldest);
     const error = jobs[0]?.error ?? null;
     return clusterAlarm(entry, {
       kind: 'replicationFailed',
       id: `replicationFailed ${entry.id} ${target}`,
       tone: 'warn',
       icon: 'sync-ignored',
-      about: source.nodeId(entry.id, target),
+      recordId: source.nodeId(entry.id, target),
       subject: messages.replication({ node: nameText(target) }),
-      what: messages.failed,
-      cost: messages.notReplicated.message({ count: jobs.length }),
-      meaning: [
+      condition: messages.failed,
+      impact: messages.notReplicated.message({ count: jobs.length }),
+      explanation: [
         oldest === 0 ? messages.neverReplicated() : messages.oldestReplica({ age: formatAge(ageMs) }),
         messages.replicationRisk(),
         ...(error === null ? [] : [messages.replicationError({ error: nameText(error) })]),
@@ -134,22 +134,22 @@ function guestsOf(
 export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const { certificateEndMs, certificateNode, quorum } = entry.record;
   if (certificateEndMs === null) return [];
-  const leftMs = source.toConsoleTime(entry.connection.id, certificateEndMs) - nowMs;
-  if (leftMs > renewBeforeMs) return [];
-  const isOver = leftMs <= 0;
+  const leftMs = source.toLocalTime(entry.connection.id, certificateEndMs) - nowMs;
+  if (leftMs > expiryWarningMs) return [];
+  const isExpired = leftMs <= 0;
   const node = certificateNode ?? quorum.answeringNode;
   return [
     clusterAlarm(entry, {
       kind: 'certificateEnds',
-      ...(node === null ? {} : { about: source.nodeId(entry.id, node) }),
-      tone: isOver ? 'fail' : 'warn',
+      ...(node === null ? {} : { recordId: source.nodeId(entry.id, node) }),
+      tone: isExpired ? 'fail' : 'warn',
       icon: 'shield',
       subject: node === null ? messages.certificateUnnamed() : messages.certificate({ node: nameText(node) }),
-      what: isOver
+      condition: isExpired
         ? messages.certificateExpired.message({ age: formatAge(-leftMs) })
         : messages.certificateExpires.message({ duration: formatAge(leftMs) }),
-      cost: isOver ? messages.certificateRejected : null,
-      meaning: isOver ? messages.certificateExpiredExplanation() : messages.certificateExpiresExplanation(),
+      impact: isExpired ? messages.certificateRejected : null,
+      explanation: isExpired ? messages.certificateExpiredExplanation() : messages.certificateExpiresExplanation(),
       nextStep: messages.certificateNextStep(),
     }),
   ];

@@ -1,13 +1,13 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
 import { labelMessages } from '../text/labelMessages.ts';
 import type { FleetModel } from './fleetModel.ts';
 
 /** The used and total amount of a resource. */
-export interface Share {
+export interface Usage {
   readonly used: number;
   readonly max: number;
 }
@@ -18,11 +18,11 @@ export interface Share {
  */
 export interface ClusterCapacity {
   /** In cores. */
-  readonly cpu: Share | null;
+  readonly cpu: Usage | null;
   /** In bytes. */
-  readonly memory: Share | null;
+  readonly memory: Usage | null;
   /** In bytes, for storages that hold guest disks. Shared storages are counted once. */
-  readonly storage: Share | null;
+  readonly storage: Usage | null;
 }
 
 /** Sums the capacity and usage of a cluster, excluding offline nodes. */
@@ -30,52 +30,52 @@ export function clusterCapacity(model: FleetModel, clusterId: string): ClusterCa
   const { ids } = model.index(clusterId);
   const nodes = [...ids.node]
     .flatMap((id) => model.node(id) ?? [])
-    .filter((node) => isNodeLost(node) !== true);
+    .filter((node) => isNodeOffline(node) !== true);
   const storages = [...ids.storage]
     .flatMap((id) => model.storage(id) ?? [])
     .filter(({ content }) => content.includes('images') || content.includes('rootdir'))
-    .filter(({ node }) => !model.isLost(clusterId, node));
+    .filter(({ node }) => !model.isOffline(clusterId, node));
   const cluster = model.cluster(clusterId);
-  const isWhole = cluster !== undefined && missingRightFor(cluster, 'storages') === null;
-  const ofNodes = (share: (node: ClusterNode) => Share | null): Share | null => sum(nodes.map(share));
+  const canSeeAllStorages = cluster !== undefined && missingRightFor(cluster, 'storages') === null;
+  const sumOverNodes = (usage: (node: ClusterNode) => Usage | null): Usage | null => sum(nodes.map(usage));
   return {
-    cpu: ofNodes(({ cpuRatio, maxCpu }) => shareOf(cpuRatio, maxCpu)),
-    memory: ofNodes(({ memoryBytes, maxMemoryBytes }) =>
+    cpu: sumOverNodes(({ cpuRatio, maxCpu }) => usageOf(cpuRatio, maxCpu)),
+    memory: sumOverNodes(({ memoryBytes, maxMemoryBytes }) =>
       memoryBytes === null || maxMemoryBytes === null ? null : { used: memoryBytes, max: maxMemoryBytes },
     ),
-    storage: isWhole ? sum(storages.map(({ usedRatio, maxBytes }) => shareOf(usedRatio, maxBytes))) : null,
+    storage: canSeeAllStorages ? sum(storages.map(({ usedRatio, maxBytes }) => usageOf(usedRatio, maxBytes))) : null,
   };
 }
 
-function shareOf(ratio: number | null, max: number | null): Share | null {
+function usageOf(ratio: number | null, max: number | null): Usage | null {
   return ratio === null || max === null ? null : { used: ratio * max, max };
 }
 
-function sum(shares: readonly (Share | null)[]): Share | null {
-  const reported = shares.filter((share) => share !== null);
-  if (reported.length === 0 || reported.length < shares.length) return null;
+function sum(usages: readonly (Usage | null)[]): Usage | null {
+  const reported = usages.filter((usage) => usage !== null);
+  if (reported.length === 0 || reported.length < usages.length) return null;
   return reported.reduce((total, { used, max }) => ({ used: total.used + used, max: total.max + max }));
 }
 
 /** Returns the used fraction, or `null` if the total is zero. */
-export function ratioOf({ used, max }: Share): number | null {
+export function ratioOf({ used, max }: Usage): number | null {
   return max <= 0 ? null : used / max;
 }
 
 /** Formats CPU usage: "34% of 96 cores". */
-export function cpuText(share: Share | null): string | null {
-  const ratio = share === null ? null : ratioOf(share);
-  return share === null || ratio === null
+export function cpuText(usage: Usage | null): string | null {
+  const ratio = usage === null ? null : ratioOf(usage);
+  return usage === null || ratio === null
     ? null
-    : labelMessages.cpuUsage({ percent: formatPercent(ratio), cores: share.max });
+    : labelMessages.cpuUsage({ percent: formatPercent(ratio), cores: usage.max });
 }
 
 /** Formats free space: "212 GiB free of 768 GiB". */
-export function roomText(share: Share | null): string | null {
-  return share === null
+export function freeCapacityText(usage: Usage | null): string | null {
+  return usage === null
     ? null
     : storageStateMessages.freeSpace({
-        free: formatBytes(share.max - share.used),
-        total: formatBytes(share.max),
+        free: formatBytes(usage.max - usage.used),
+        total: formatBytes(usage.max),
       });
 }

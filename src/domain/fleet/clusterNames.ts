@@ -1,4 +1,4 @@
-import { toConsoleId } from '../model/fleetIds.ts';
+import { toFleetId } from '../model/fleetIds.ts';
 import { labelMessages } from '../text/labelMessages.ts';
 import { nameText } from '../text/labels.ts';
 import type { ClusterEntry, FleetModel } from './fleetModel.ts';
@@ -10,7 +10,7 @@ import type { ClusterEntry, FleetModel } from './fleetModel.ts';
 export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): string {
   const name = nameText(entry.record.name);
   const qualifiers = [
-    ...placeOf(model, entry),
+    ...connectionQualifier(model, entry),
     ...(isDemoAmongReal(model, entry) ? [labelMessages.demoCluster()] : []),
   ];
   return qualifiers.length === 0 ? name : `${name} (${qualifiers.join(', ')})`;
@@ -18,23 +18,23 @@ export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): stri
 
 /** Returns the display name for a server's cluster key, or the key itself if the cluster is unknown. */
 export function clusterNameByKey(model: FleetModel, connectionId: string, key: string): string {
-  const entry = model.clusterEntry(toConsoleId(connectionId, `cluster:${key}`));
+  const entry = model.clusterEntry(toFleetId(connectionId, `cluster:${key}`));
   return entry === undefined ? key : clusterDisplayName(model, entry);
 }
 
-/** Returns the clusters that a selection covers: the one with this fleet id, or all of them for {@link everyCluster}. */
-export function shownClusters(model: FleetModel, selected: string): readonly ClusterEntry[] {
+/** Returns the clusters that a selection covers: the one with this fleet id, or all of them for {@link allClusters}. */
+export function selectedClusters(model: FleetModel, selected: string): readonly ClusterEntry[] {
   const clusters = model.clusters();
-  return selected === everyCluster ? clusters : clusters.filter(({ id }) => id === selected);
+  return selected === allClusters ? clusters : clusters.filter(({ id }) => id === selected);
 }
 
-function placeOf(model: FleetModel, entry: ClusterEntry): string[] {
-  const isNamesake = ({ record, connection }: ClusterEntry): boolean =>
+function connectionQualifier(model: FleetModel, entry: ClusterEntry): string[] {
+  const hasSameName = ({ record, connection }: ClusterEntry): boolean =>
     record.name === entry.record.name && (connection.kind === 'demo') === (entry.connection.kind === 'demo');
-  const namesakes = model.clusters().filter(isNamesake);
-  if (namesakes.length < 2) return [];
+  const sameName = model.clusters().filter(hasSameName);
+  if (sameName.length < 2) return [];
   const connection = nameText(entry.connection.name);
-  return namesakes.filter((other) => other.connection.id === entry.connection.id).length > 1
+  return sameName.filter((other) => other.connection.id === entry.connection.id).length > 1
     ? [`${connection}/${nameText(entry.record.key)}`]
     : [connection];
 }
@@ -44,4 +44,4 @@ function isDemoAmongReal(model: FleetModel, { connection }: ClusterEntry): boole
 }
 
 /** The value of a cluster selector that means all clusters. */
-export const everyCluster = 'all';
+export const allClusters = 'all';

@@ -9,8 +9,8 @@ import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
-import { BackgroundNotes } from '../model/backgroundNotes.ts';
-import { BackgroundWork } from '../model/backgroundWork.ts';
+import { BackgroundResults } from '../model/backgroundNotes.ts';
+import { BackgroundQueue } from '../model/backgroundWork.ts';
 import { ChangeEvents } from '../model/changeEvents.ts';
 import { type ClusterContext, clusterContext, type LastKnownReason } from '../model/clusterContext.ts';
 import type { ClusterIndex } from '../model/clusterIndex.ts';
@@ -18,26 +18,26 @@ import {
   type ClusterEntry,
   ConnectedRecords,
   type ModelConnection,
-  type OpenedConnection,
+  type OpenConnection,
 } from '../model/connectedRecords.ts';
-import { parseConsoleId, toConsoleId } from '../model/fleetIds.ts';
+import { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 import { FleetIndexer } from '../model/fleetIndexer.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { Health, MemberKind } from '../model/judgement.ts';
 import type { RecoveryPrediction } from '../model/lossFates.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
-import type { NetBoxNote } from '../model/netboxNote.ts';
-import type { NodeLoss } from '../model/nodeLosses.ts';
+import type { NetBoxStatus } from '../model/netboxNote.ts';
+import type { NodeOutage } from '../model/nodeLosses.ts';
 import type { WritePermissions } from '../model/rights.ts';
-import { Touched } from '../model/touchedRecords.ts';
-import { memoriesOf } from '../model/unreadParts.ts';
-import { type ShutdownMode, withoutQuorum } from '../states/nodeStates.ts';
+import { AffectedRecords } from '../model/touchedRecords.ts';
+import { staleRecordsOf } from '../model/unreadParts.ts';
+import { type ShutdownMode, nodeStateWithoutQuorum } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
 import type { FailureTolerance } from '../states/survival.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
-export { parseConsoleId, recordIdOfRow, toConsoleId } from '../model/fleetIds.ts';
+export { parseFleetId, recordIdOfRow, toFleetId } from '../model/fleetIds.ts';
 export type { ModelChange } from '../model/modelChange.ts';
 
 const tickMs = 5_000;
@@ -51,12 +51,12 @@ const offsetToleranceMs = 1_000;
 export class FleetModel extends ConnectedRecords implements JoinedRecords, Disposable {
   readonly #clock: Clock;
   readonly #events: ChangeEvents;
-  readonly #notes = new BackgroundNotes();
+  readonly #results = new BackgroundResults();
   readonly #indexer: FleetIndexer;
   /** The active alarms. */
   readonly alarms: AlarmRegistry;
   /** The queue for computations that must not block the editor. */
-  readonly background: BackgroundWork;
+  readonly background: BackgroundQueue;
   #tickTimer: Disposable | null = null;
   #disposed = false;
 
@@ -69,10 +69,10 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     super();
     this.#clock = clock;
     this.#events = new ChangeEvents(clock);
-    this.#indexer = new FleetIndexer(this, this.#notes, clock);
-    this.background = new BackgroundWork(clock);
+    this.#indexer = new FleetIndexer(this, this.#results, clock);
+    this.background = new BackgroundQueue(clock);
     this.alarms = new AlarmRegistry(this, clock);
-    this.#events.now((change) => this.alarms.renew(change));
+    this.#events.immediate((change) => this.alarms.invalidate(change));
     this.alarms.acknowledgements.onDidChange(() => {
       const change = newChange();
       for (const { id } of this.clusters()) change.changed.add(id);
@@ -80,15 +80,15 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
       this.#events.publish(change);
     });
     this.onDidChange = this.#events.batched;
-    this.onDidChangeNow = this.#events.now;
+    this.onDidChangeNow = this.#events.immediate;
   }
 
   dispose(): void {
     this.#disposed = true;
     this.#tickTimer?.dispose();
     this.background.dispose();
-    for (const { subscriptions } of this.opened.values()) subscriptions.dispose();
-    this.opened.clear();
+    for (const { subscriptions } of this.openConnections.values()) subscriptions.dispose();
+    this.openConnections.clear();
     this.byId.clear();
     this.#events.dispose();
   }
@@ -97,21 +97,21 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   setConnections(list: readonly ModelConnection[]): void {
     const desired = new Map(list.map((entry) => [entry.id, entry]));
     const change = newChange();
-    for (const [id, opened] of [...this.opened]) {
-      if (desired.get(id)?.connection !== opened.entry.connection) this.#remove(opened, change);
+    for (const [id, open] of [...this.openConnections]) {
+      if (desired.get(id)?.connection !== open.entry.connection) this.#remove(open, change);
     }
     for (const entry of list) {
-      const opened = this.opened.get(entry.id);
-      if (opened === undefined) this.#add(entry, change);
-      else if (opened.entry.name !== entry.name || opened.entry.tls !== entry.tls) {
-        opened.entry = entry;
+      const open = this.openConnections.get(entry.id);
+      if (open === undefined) this.#add(entry, change);
+      else if (open.entry.name !== entry.name || open.entry.tls !== entry.tls) {
+        open.entry = entry;
         change.connections.add(entry.id);
         for (const id of this.clusterIdsOf(entry.id)) change.contexts.add(id);
       }
     }
     this.invalidateOrder();
     this.#events.publish(change);
-    this.#runTicks();
+    this.#scheduleTick();
   }
 
   /** Returns all clusters: those with alarms first, simulated ones last, and otherwise by name. */
@@ -150,29 +150,29 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
    * prediction is pending.
    */
   recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
-    const lost = this.lostNodes(clusterId);
-    const reported = this.#notes.recoveryPrediction(clusterId);
-    return reported !== undefined && reported.lost.join('\n') === lost.join('\n') ? reported : undefined;
+    const offline = this.offlineNodes(clusterId);
+    const reported = this.#results.recoveryPrediction(clusterId);
+    return reported !== undefined && reported.offlineNodes.join('\n') === offline.join('\n') ? reported : undefined;
   }
 
   /** Stores the predicted outcomes for the offline nodes; `null` if no node is offline. */
   setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    const before = this.#notes.recoveryPrediction(clusterId);
-    if (!this.#notes.setRecoveryPrediction(clusterId, reported)) return;
-    const touched = new Touched();
+    const before = this.#results.recoveryPrediction(clusterId);
+    if (!this.#results.setRecoveryPrediction(clusterId, reported)) return;
+    const affected = new AffectedRecords();
     for (const outcomes of [before?.outcomes, reported?.outcomes])
-      for (const sid of outcomes?.keys() ?? []) touched.others.add(this.resourceId(clusterId, sid));
+      for (const sid of outcomes?.keys() ?? []) affected.others.add(this.resourceId(clusterId, sid));
     const change = newChange();
     change.changed.add(clusterId);
-    this.#indexer.reevaluate(touched, change);
+    this.#indexer.reevaluate(affected, change);
     this.#events.publish(change);
   }
 
   /** Returns the sorted names of a cluster's offline nodes. */
-  lostNodes(clusterId: string): string[] {
+  offlineNodes(clusterId: string): string[] {
     return [...this.index(clusterId).ids.node]
-      .filter((id) => this.#indexer.losses.has(id))
+      .filter((id) => this.#indexer.outages.has(id))
       .flatMap((id) => this.node(id)?.name ?? [])
       .sort();
   }
@@ -182,61 +182,61 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
    * standalone node.
    */
   failureTolerance(clusterId: string): FailureTolerance | undefined {
-    return this.#notes.failureTolerance(clusterId, this.lastKnown(clusterId));
+    return this.#results.failureTolerance(clusterId, this.lastKnown(clusterId));
   }
 
   /** Stores the failure tolerance of a cluster; `null` if it does not apply. */
   setFailureTolerance(clusterId: string, state: FailureTolerance | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    if (this.#notes.setFailureTolerance(clusterId, state)) this.#publishChanged([clusterId]);
+    if (this.#results.setFailureTolerance(clusterId, state)) this.#publishChanged([clusterId]);
   }
 
   /** Returns the drain progress of a node in maintenance mode; `undefined` for other nodes and until computed. */
   drain(nodeId: string): DrainProgress | undefined {
-    return this.#notes.drain(nodeId);
+    return this.#results.drain(nodeId);
   }
 
   /** Stores the progress of a cluster's drains, by node name. */
   setDrains(clusterId: string, drains: ReadonlyMap<string, DrainProgress>): void {
-    const touched = new Touched();
+    const affected = new AffectedRecords();
     for (const id of this.index(clusterId).ids.node)
-      if (this.#notes.noteDrain(id, drains.get(this.node(id)?.name ?? ''))) touched.nodes.add(id);
-    if (touched.nodes.size === 0) return;
+      if (this.#results.setDrain(id, drains.get(this.node(id)?.name ?? ''))) affected.nodes.add(id);
+    if (affected.nodes.size === 0) return;
     const change = newChange();
-    this.#indexer.reevaluate(touched, change);
+    this.#indexer.reevaluate(affected, change);
     this.#events.publish(change);
   }
 
   /** Returns the findings of a cluster's HA configuration checks; `undefined` while a check is pending. */
   findings(clusterId: string): readonly Finding[] | undefined {
-    return this.#notes.findings(clusterId, this.lastKnown(clusterId));
+    return this.#results.findings(clusterId, this.lastKnown(clusterId));
   }
 
   /** Stores the findings of a cluster. They are valid until {@link lastKnown} changes. */
   setFindings(clusterId: string, reported: readonly Finding[]): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    if (this.#notes.noteFindings(clusterId, reported, this.lastKnown(clusterId)))
+    if (this.#results.setFindings(clusterId, reported, this.lastKnown(clusterId)))
       this.#publishChanged([clusterId]);
   }
 
   /** Returns the NetBox data of a cluster, node or guest, if any was reported. */
-  netbox(id: string): NetBoxNote | undefined {
-    return this.#notes.netbox(id);
+  netbox(id: string): NetBoxStatus | undefined {
+    return this.#results.netbox(id);
   }
 
   /** Stores the NetBox data reported by a connection's server, by fleet id. */
-  setNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxNote>): void {
-    this.#publishChanged(this.#notes.noteNetBox(connectionId, notes));
+  setNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxStatus>): void {
+    this.#publishChanged(this.#results.setNetBox(connectionId, notes));
   }
 
   /** Returns the user's permissions on a connection's server; `undefined` until they are reported. */
   permissions(connectionId: string): WritePermissions | undefined {
-    return this.#notes.permissions(connectionId);
+    return this.#results.permissions(connectionId);
   }
 
   /** Stores the user's permissions. All rows of the connection are redrawn, because their menus depend on them. */
   setPermissions(connectionId: string, permissions: WritePermissions): void {
-    if (this.connection(connectionId) === undefined || !this.#notes.setPermissions(connectionId, permissions)) return;
+    if (this.connection(connectionId) === undefined || !this.#results.setPermissions(connectionId, permissions)) return;
     const change = newChange();
     for (const id of this.clusterIdsOf(connectionId)) change.contexts.add(id);
     this.#events.publish(change);
@@ -251,7 +251,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
 
   /** Whether the server sent a newer version of a record that could not be parsed. */
   #isOutdated(id: string): boolean {
-    const parsed = parseConsoleId(id);
+    const parsed = parseFleetId(id);
     return (
       parsed !== null &&
       this.connection(parsed.connectionId)?.connection.store.isOutdated(parsed.recordId) === true
@@ -269,26 +269,26 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const health = this.health(id);
     const clusterId = this.#indexer.clusterOf(id);
     if (health === undefined || clusterId === undefined) return undefined;
-    if (!this.isMemory(id)) return health.state;
+    if (!this.isStale(id)) return health.state;
     const node = this.node(id);
     const isMembershipKnown =
       this.lastKnown(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
     return (
-      (node !== undefined && isMembershipKnown ? withoutQuorum(node) : null) ??
+      (node !== undefined && isMembershipKnown ? nodeStateWithoutQuorum(node) : null) ??
       lastKnownState(health.state)
     );
   }
 
   /** Whether a record's state is stale, because its cluster's data is not current or its section failed to load. */
-  isMemory(id: string): boolean {
+  isStale(id: string): boolean {
     const clusterId = this.#indexer.clusterOf(id);
     const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
     if (clusterId === undefined || cluster === undefined) return false;
     if (this.lastKnown(clusterId) !== null || this.#isOutdated(id)) return true;
-    const memories = memoriesOf(parseConsoleId(id)?.kind as MemberKind, cluster);
-    return memories === 'good'
+    const staleRecords = staleRecordsOf(parseFleetId(id)?.kind as MemberKind, cluster);
+    return staleRecords === 'good'
       ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
-      : memories === 'all';
+      : staleRecords === 'all';
   }
 
   /** Returns the guest of an HA resource. */
@@ -312,48 +312,48 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   }
 
   /** Returns the rules that refer to a resource, sorted by name. */
-  rulesNaming(clusterId: string, sid: string): readonly HaRule[] {
-    return [...this.index(clusterId).rulesNaming(sid)]
+  rulesReferencing(clusterId: string, sid: string): readonly HaRule[] {
+    return [...this.index(clusterId).rulesReferencing(sid)]
       .flatMap((id) => this.rule(id) ?? [])
       .sort((a, b) => compareNatural(a.name, b.name));
   }
 
   /** Returns the state of an offline node at the time it went offline; `undefined` for other nodes. */
-  lossOf(nodeId: string): NodeLoss | undefined {
-    return this.#indexer.losses.get(nodeId);
+  outageOf(nodeId: string): NodeOutage | undefined {
+    return this.#indexer.outages.get(nodeId);
   }
 
   /** Whether a node is offline or missing from the member list, which makes the states of its guests unreliable. */
-  isLost(clusterId: string, node: string | null): boolean {
+  isOffline(clusterId: string, node: string | null): boolean {
     if (node === null) return false;
     const id = this.nodeId(clusterId, node);
     const members = this.index(clusterId).ids.node;
-    return this.#indexer.losses.has(id) || (members.size > 0 && !members.has(id));
+    return this.#indexer.outages.has(id) || (members.size > 0 && !members.has(id));
   }
 
   /** Returns the mode of a node's clean shutdown or reboot, from its start until five minutes offline; else `null`. */
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
-    return node === null ? null : this.#indexer.losses.shutdownOf(this.nodeId(clusterId, node));
+    return node === null ? null : this.#indexer.outages.shutdownOf(this.nodeId(clusterId, node));
   }
 
   #add(entry: ModelConnection, change: MutableChange): void {
     const subscriptions = new DisposableStore();
     const { connection } = entry;
-    const opened: OpenedConnection = { entry, subscriptions, clockOffsetMs: connection.store.clockOffsetMs };
-    this.opened.set(entry.id, opened);
-    subscriptions.add(connection.store.onDidChange((step) => this.#storeChanged(opened, step)));
+    const open: OpenConnection = { entry, subscriptions, clockOffsetMs: connection.store.clockOffsetMs };
+    this.openConnections.set(entry.id, open);
+    subscriptions.add(connection.store.onDidChange((update) => this.#storeChanged(open, update)));
     subscriptions.add(connection.onDidChangeState(() => this.#connectionChanged(entry.id)));
     change.connections.add(entry.id);
     const all = new Set<string>();
     for (const name of fleetListNames) for (const id of connection.store.list(name).keys()) all.add(id);
-    this.#apply(opened, { changed: all, removed: new Set() }, change);
+    this.#apply(open, { changed: all, removed: new Set() }, change);
   }
 
-  #remove(opened: OpenedConnection, change: MutableChange): void {
-    const { entry } = opened;
-    opened.subscriptions.dispose();
-    this.opened.delete(entry.id);
-    this.#notes.forget(entry.id);
+  #remove(open: OpenConnection, change: MutableChange): void {
+    const { entry } = open;
+    open.subscriptions.dispose();
+    this.openConnections.delete(entry.id);
+    this.#results.delete(entry.id);
     change.connections.add(entry.id);
     for (const id of this.byId.keys())
       if (id.startsWith(`${entry.id}.`, id.indexOf(':') + 1)) this.byId.delete(id);
@@ -370,27 +370,27 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.#events.publish(change);
   }
 
-  #storeChanged(opened: OpenedConnection, step: StoreChange): void {
-    const offsetMs = opened.entry.connection.store.clockOffsetMs;
-    if (Math.abs(offsetMs - opened.clockOffsetMs) > offsetToleranceMs) opened.clockOffsetMs = offsetMs;
+  #storeChanged(open: OpenConnection, update: StoreChange): void {
+    const offsetMs = open.entry.connection.store.clockOffsetMs;
+    if (Math.abs(offsetMs - open.clockOffsetMs) > offsetToleranceMs) open.clockOffsetMs = offsetMs;
     const change = newChange();
     this.invalidateOrder();
-    this.#apply(opened, step, change);
+    this.#apply(open, update, change);
     this.#events.publish(change);
   }
 
-  #apply(opened: OpenedConnection, step: StoreChange, change: MutableChange): void {
-    const connectionId = opened.entry.id;
+  #apply(open: OpenConnection, update: StoreChange, change: MutableChange): void {
+    const connectionId = open.entry.id;
     // Cache all records before indexing any, because a record can refer to others of the same update.
-    const take = (recordId: string): string => {
-      const id = toConsoleId(connectionId, recordId);
-      const record = opened.entry.connection.store.get(recordId);
+    const cacheRecord = (recordId: string): string => {
+      const id = toFleetId(connectionId, recordId);
+      const record = open.entry.connection.store.get(recordId);
       if (record === undefined) this.byId.delete(id);
       else this.byId.set(id, record);
       return id;
     };
-    const removed = [...step.removed].map(take);
-    const changed = [...step.changed].map(take);
+    const removed = [...update.removed].map(cacheRecord);
+    const changed = [...update.changed].map(cacheRecord);
     this.#indexer.update({ removed, changed }, change);
   }
 
@@ -406,15 +406,15 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     });
   }
 
-  #runTicks(): void {
-    if (this.opened.size === 0) {
+  #scheduleTick(): void {
+    if (this.openConnections.size === 0) {
       this.#tickTimer?.dispose();
       this.#tickTimer = null;
     } else if (this.#tickTimer === null && !this.#disposed) {
       this.#tickTimer = this.#clock.setTimeout(() => {
         this.#tickTimer = null;
         this.#tick();
-        this.#runTicks();
+        this.#scheduleTick();
       }, tickMs);
     }
   }

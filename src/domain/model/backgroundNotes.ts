@@ -5,14 +5,14 @@ import { lastKnownState } from '../states/states.ts';
 import { type FailureTolerance, withUnknownBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
 import type { RecoveryPrediction } from './lossFates.ts';
-import type { NetBoxNote } from './netboxNote.ts';
+import type { NetBoxStatus } from './netboxNote.ts';
 import type { WritePermissions } from './rights.ts';
 
 /**
  * Stores results that are computed or loaded in the background, by the id of their connection, cluster, node or
  * guest. They are deleted with their record, so a record that reappears starts without stale results.
  */
-export class BackgroundNotes {
+export class BackgroundResults {
   readonly #failureTolerance = new Map<string, FailureTolerance>();
   readonly #findings = new Map<
     string,
@@ -20,7 +20,7 @@ export class BackgroundNotes {
   >();
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
-  readonly #netbox = new Map<string, NetBoxNote>();
+  readonly #netbox = new Map<string, NetBoxStatus>();
   readonly #permissions = new Map<string, WritePermissions>();
 
   /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
@@ -43,7 +43,7 @@ export class BackgroundNotes {
    * Discards a positive failure tolerance because a node has just gone offline. A negative one is kept until it is
    * recomputed.
    */
-  withdrawPromise(clusterId: string): void {
+  discardPositiveTolerance(clusterId: string): void {
     const state = this.#failureTolerance.get(clusterId);
     if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#failureTolerance.delete(clusterId);
   }
@@ -55,7 +55,7 @@ export class BackgroundNotes {
   }
 
   /** Stores the findings of a cluster, and returns whether they changed. */
-  noteFindings(clusterId: string, reported: readonly Finding[], asOf: LastKnownReason): boolean {
+  setFindings(clusterId: string, reported: readonly Finding[], asOf: LastKnownReason): boolean {
     const before = this.findings(clusterId, asOf);
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(reported)) return false;
     this.#findings.set(clusterId, { reported, asOf });
@@ -68,9 +68,9 @@ export class BackgroundNotes {
 
   /** Stores the predicted outcomes for a cluster's offline nodes, and returns whether they changed. */
   setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): boolean {
-    const text = (prediction: RecoveryPrediction | null | undefined): string =>
-      prediction == null ? '' : JSON.stringify([prediction.lost, ...prediction.outcomes.values()]);
-    if (text(this.#recoveryPredictions.get(clusterId)) === text(reported)) return false;
+    const serialize = (prediction: RecoveryPrediction | null | undefined): string =>
+      prediction == null ? '' : JSON.stringify([prediction.offlineNodes, ...prediction.outcomes.values()]);
+    if (serialize(this.#recoveryPredictions.get(clusterId)) === serialize(reported)) return false;
     if (reported === null) this.#recoveryPredictions.delete(clusterId);
     else this.#recoveryPredictions.set(clusterId, reported);
     return true;
@@ -82,7 +82,7 @@ export class BackgroundNotes {
   }
 
   /** Stores the drain progress of a node, and returns whether it changed. */
-  noteDrain(nodeId: string, progress: DrainProgress | undefined): boolean {
+  setDrain(nodeId: string, progress: DrainProgress | undefined): boolean {
     if (JSON.stringify(this.#drains.get(nodeId)) === JSON.stringify(progress)) return false;
     if (progress === undefined) this.#drains.delete(nodeId);
     else this.#drains.set(nodeId, progress);
@@ -90,15 +90,15 @@ export class BackgroundNotes {
   }
 
   /** Returns the NetBox data of a cluster, node or guest. */
-  netbox(id: string): NetBoxNote | undefined {
+  netbox(id: string): NetBoxStatus | undefined {
     return this.#netbox.get(id);
   }
 
   /** Replaces the NetBox data of a connection, and returns the ids whose data changed. */
-  noteNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxNote>): string[] {
-    const ofConnection = (id: string): boolean =>
+  setNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxStatus>): string[] {
+    const belongsToConnection = (id: string): boolean =>
       id.slice(id.indexOf(':') + 1).startsWith(`${connectionId}.`);
-    const dropped = [...this.#netbox.keys()].filter((id) => ofConnection(id) && !notes.has(id));
+    const dropped = [...this.#netbox.keys()].filter((id) => belongsToConnection(id) && !notes.has(id));
     for (const id of dropped) this.#netbox.delete(id);
     const changed = [...notes].filter(
       ([id, note]) => JSON.stringify(this.#netbox.get(id)) !== JSON.stringify(note),
@@ -113,10 +113,10 @@ export class BackgroundNotes {
   }
 
   /** Stores the user's permissions, and returns whether they changed. */
-  setPermissions(connectionId: string, { connectionName, nameCluster, isOffered, me }: WritePermissions): boolean {
+  setPermissions(connectionId: string, { connectionName, clusterNameOf: nameCluster, supportsChanges: isOffered, me }: WritePermissions): boolean {
     const permissions = {
       connectionName,
-      nameCluster,
+      clusterNameOf: nameCluster,
       isOffered,
       me:
         me === null
@@ -133,7 +133,7 @@ export class BackgroundNotes {
   }
 
   /** Deletes everything stored for a connection, cluster or node that was removed. */
-  forget(id: string): void {
+  delete(id: string): void {
     this.#failureTolerance.delete(id);
     this.#findings.delete(id);
     this.#drains.delete(id);

@@ -1,17 +1,17 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
-type Piece = () => void;
+type Task = () => void;
 
 /**
  * Runs background tasks, one per turn of the event loop. Timers that are due together would otherwise run back to
  * back and block the editor while a hundred clusters are evaluated.
  */
-export class BackgroundWork implements Disposable {
+export class BackgroundQueue implements Disposable {
   readonly #clock: Clock;
   /** Tasks that are due, in execution order. */
-  #due: Piece[] = [];
-  #pause: Disposable | null = null;
+  #due: Task[] = [];
+  #yieldTimer: Disposable | null = null;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -22,37 +22,37 @@ export class BackgroundWork implements Disposable {
    *
    * @param isUrgent whether it runs before the tasks that are already queued.
    */
-  after(delayMs: number, work: Piece, isUrgent = false): Disposable {
-    const piece: Piece = () => work();
+  schedule(delayMs: number, work: Task, isUrgent = false): Disposable {
+    const task: Task = () => work();
     const timer = this.#clock.setTimeout(() => {
-      if (isUrgent) this.#due.unshift(piece);
-      else this.#due.push(piece);
-      this.#next();
+      if (isUrgent) this.#due.unshift(task);
+      else this.#due.push(task);
+      this.#runNext();
     }, delayMs);
     return {
       dispose: () => {
         timer.dispose();
-        this.#due = this.#due.filter((waiting) => waiting !== piece);
+        this.#due = this.#due.filter((waiting) => waiting !== task);
       },
     };
   }
 
   dispose(): void {
-    this.#pause?.dispose();
+    this.#yieldTimer?.dispose();
     this.#due = [];
   }
 
-  #next(): void {
-    if (this.#pause !== null) return;
-    const piece = this.#due.shift();
-    if (piece === undefined) return;
+  #runNext(): void {
+    if (this.#yieldTimer !== null) return;
+    const task = this.#due.shift();
+    if (task === undefined) return;
     try {
-      piece();
+      task();
     } finally {
       // Yield, so that other immediate timers and pending I/O run before the next task.
-      this.#pause = this.#clock.setTimeout(() => {
-        this.#pause = null;
-        this.#next();
+      this.#yieldTimer = this.#clock.setTimeout(() => {
+        this.#yieldTimer = null;
+        this.#runNext();
       }, 0);
     }
   }

@@ -6,20 +6,20 @@ import { type ModelChange, type MutableChange, merge, newChange } from './modelC
 const batchMs = 250;
 
 /** A batch with this many records is emitted early, to limit the work that views must do at once. */
-const manyRecords = 1_000;
+const largeBatchSize = 1_000;
 /** The delay of such a batch. A timer that is already due would run in the same turn as the code that set it. */
-const breakMs = 3;
+const largeBatchDelayMs = 3;
 
 /** Emits model changes both immediately and in batches. */
 export class ChangeEvents implements Disposable {
   readonly #clock: Clock;
-  readonly #now = new Emitter<ModelChange>();
+  readonly #immediate = new Emitter<ModelChange>();
   readonly #batched = new Emitter<ModelChange>();
   #pending: MutableChange | null = null;
   #batchTimer: Disposable | null = null;
 
   /** Fires synchronously, for listeners that must not miss a transition. */
-  readonly now: Event<ModelChange> = this.#now.event;
+  readonly immediate: Event<ModelChange> = this.#immediate.event;
   /** Fires at most once per 250 ms, unless thousands of records change together. */
   readonly batched: Event<ModelChange> = this.#batched.event;
 
@@ -34,17 +34,17 @@ export class ChangeEvents implements Disposable {
       change.changed.size + change.removed.size + change.connections.size + change.contexts.size === 0
     )
       return;
-    this.#now.fire(change);
+    this.#immediate.fire(change);
     this.#pending = merge(this.#pending ?? newChange(), change);
-    const isMany = this.#pending.changed.size + this.#pending.removed.size >= manyRecords;
-    if (isMany) this.#batchTimer?.dispose();
-    if (isMany || this.#batchTimer === null)
-      this.#batchTimer = this.#clock.setTimeout(() => this.#flush(), isMany ? breakMs : batchMs);
+    const isLargeBatch = this.#pending.changed.size + this.#pending.removed.size >= largeBatchSize;
+    if (isLargeBatch) this.#batchTimer?.dispose();
+    if (isLargeBatch || this.#batchTimer === null)
+      this.#batchTimer = this.#clock.setTimeout(() => this.#flush(), isLargeBatch ? largeBatchDelayMs : batchMs);
   }
 
   dispose(): void {
     this.#batchTimer?.dispose();
-    this.#now.dispose();
+    this.#immediate.dispose();
     this.#batched.dispose();
   }
 

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { type ConnectionView, dataAge, freshnessState, lastReadMs } from '../states/freshnessStates.ts';
+import { type ConnectionStatus, dataAge, freshnessState, lastReadMs } from '../states/freshnessStates.ts';
 import { fencingState, masterState } from '../states/haStackStates.ts';
 import { isQuorumFailureCurrent, quorumAge } from '../states/quorumAge.ts';
 import { lastQuorumState, quorumDeviceState, quorumState } from '../states/quorumStates.ts';
@@ -16,7 +16,7 @@ export interface ClusterContext {
   readonly lastKnown: LastKnownReason;
   readonly freshness: StateView;
   /** Whether a loss of quorum or a partition was reported recently, even if the rest of the data is stale. */
-  readonly badQuorumIsCurrent: boolean;
+  readonly hasCurrentQuorumFailure: boolean;
   /** The current quorum state, or the last known one if the data is stale. */
   readonly quorum: StateView;
   readonly master: StateView;
@@ -29,7 +29,7 @@ export interface ClusterContext {
 }
 
 export interface ContextInputs {
-  readonly connection: ConnectionView;
+  readonly connection: ConnectionStatus;
   readonly resources: number;
   /** Whether the server sent a newer version of the cluster that could not be parsed. */
   readonly isOutdated?: boolean;
@@ -39,28 +39,28 @@ export interface ContextInputs {
 /** Evaluates the cluster-level states as of `nowMs`. */
 export function clusterContext(cluster: Cluster, inputs: ContextInputs): ClusterContext {
   const { connection, nowMs } = inputs;
-  const badQuorumIsCurrent = isQuorumFailureCurrent(cluster, connection, nowMs);
+  const hasCurrentQuorumFailure = isQuorumFailureCurrent(cluster, connection, nowMs);
   const reported = lastKnownReason(cluster, connection, nowMs);
   const lastKnown = reported === null && inputs.isOutdated === true ? 'stale' : reported;
-  const old = !badQuorumIsCurrent && (lastKnown === 'stale' || lastKnown === 'neverRead');
-  const facts = { resources: inputs.resources, nowMs, clockOffsetMs: connection.clockOffsetMs };
-  const shown = (state: StateView): StateView => (lastKnown === null ? state : lastKnownState(state));
+  const isQuorumStale = !hasCurrentQuorumFailure && (lastKnown === 'stale' || lastKnown === 'neverRead');
+  const stackContext = { resources: inputs.resources, nowMs, clockOffsetMs: connection.clockOffsetMs };
+  const markIfStale = (state: StateView): StateView => (lastKnown === null ? state : lastKnownState(state));
   return {
     cluster,
     lastKnown,
-    badQuorumIsCurrent,
+    hasCurrentQuorumFailure,
     freshness: freshnessState(cluster, connection, nowMs),
-    quorum: old ? lastQuorumState(cluster.quorum, cluster) : quorumState(cluster.quorum, cluster),
-    master: shown(masterState(cluster.master, connection.clockOffsetMs)),
-    fencing: shown(fencingState(cluster.fencing, facts)),
-    device: old ? lastKnownState(quorumDeviceState(cluster.quorum)) : quorumDeviceState(cluster.quorum),
+    quorum: isQuorumStale ? lastQuorumState(cluster.quorum, cluster) : quorumState(cluster.quorum, cluster),
+    master: markIfStale(masterState(cluster.master, connection.clockOffsetMs)),
+    fencing: markIfStale(fencingState(cluster.fencing, stackContext)),
+    device: isQuorumStale ? lastKnownState(quorumDeviceState(cluster.quorum)) : quorumDeviceState(cluster.quorum),
     readAtMs: lastReadMs(cluster, connection),
     haUsed: cluster.master.state !== 'never',
   };
 }
 
 /** The HA status is reliable only if it is fresh and the connected node has quorum. */
-function lastKnownReason(cluster: Cluster, connection: ConnectionView, nowMs: number): LastKnownReason {
+function lastKnownReason(cluster: Cluster, connection: ConnectionStatus, nowMs: number): LastKnownReason {
   if (cluster.quorum.state === 'notQuorate' && isQuorumFailureCurrent(cluster, connection, nowMs))
     return 'noQuorum';
   const age = dataAge(cluster, connection, nowMs);

@@ -1,11 +1,11 @@
 import { deepEqual } from '../../base/deepEqual.ts';
-import type { Standstill } from '../states/guestStates.ts';
+import type { InactiveStatus } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type GuestGroupKind, guestGroupKinds } from './guestGroupKinds.ts';
 import { type Health, type MemberKind, Tally } from './judgement.ts';
 
 /** The indexed fields of one record. */
-export interface IndexLink {
+export interface IndexedFields {
   readonly kind: MemberKind;
   /** The node of a resource, guest or local storage. */
   readonly node: string | null;
@@ -19,7 +19,7 @@ export interface IndexLink {
   readonly haManaged: 'managed' | 'notManaged' | 'unknown' | null;
   readonly template: boolean;
   /** Guests only: its status if it is not executing, which may contradict its HA resource. */
-  readonly standstill: Standstill | null;
+  readonly inactiveStatus: InactiveStatus | null;
 }
 
 const noIds: ReadonlySet<string> = new Set();
@@ -45,9 +45,9 @@ export class ClusterIndex {
   /** Records whose own tone is `fail` or `warn`. */
   readonly problems = new Set<string>();
   /** Records whose health can change with time alone. */
-  readonly timed = new Set<string>();
+  readonly timeDependent = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
-  readonly #links = new Map<string, IndexLink>();
+  readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
   readonly #guestGroups: Readonly<Record<GuestGroupKind, Map<string, Set<string>>>> = {
@@ -57,8 +57,8 @@ export class ClusterIndex {
   };
   readonly #rulesBySid = new Map<string, Set<string>>();
 
-  link(id: string): IndexLink | undefined {
-    return this.#links.get(id);
+  fields(id: string): IndexedFields | undefined {
+    return this.#fields.get(id);
   }
 
   health(id: string): Health | undefined {
@@ -70,10 +70,10 @@ export class ClusterIndex {
   }
 
   /** Counts the HA resources that a drain of the node must wait for; `null` if the state of any was not reported. */
-  busyOn(node: string): number | null {
-    const links = [...this.resourcesOn(node)].map((id) => this.#links.get(id));
-    if (links.some((link) => link?.isBusy === null)) return null;
-    return links.filter((link) => link?.isBusy === true).length;
+  pendingResourcesOn(node: string): number | null {
+    const links = [...this.resourcesOn(node)].map((id) => this.#fields.get(id));
+    if (links.some((fields) => fields?.isBusy === null)) return null;
+    return links.filter((fields) => fields?.isBusy === true).length;
   }
 
   guestsOn(node: string): ReadonlySet<string> {
@@ -83,8 +83,8 @@ export class ClusterIndex {
   /** Returns the guests on a node that HA does not manage. */
   unmanagedOn(node: string): string[] {
     return [...this.guestsOn(node)].filter((id) => {
-      const link = this.#links.get(id);
-      return link?.haManaged === 'notManaged' && !link.template;
+      const fields = this.#fields.get(id);
+      return fields?.haManaged === 'notManaged' && !fields.template;
     });
   }
 
@@ -99,76 +99,76 @@ export class ClusterIndex {
 
   /** Returns the key of the group that a guest belongs to; `null` if the id is not a guest of this cluster. */
   guestGroupKey(kind: GuestGroupKind, id: string): string | null {
-    const link = this.#links.get(id);
-    if (link?.kind !== 'guest') return null;
-    return groupKey(kind, link, this.#health.get(id));
+    const fields = this.#fields.get(id);
+    if (fields?.kind !== 'guest') return null;
+    return groupKey(kind, fields, this.#health.get(id));
   }
 
-  rulesNaming(sid: string): ReadonlySet<string> {
+  rulesReferencing(sid: string): ReadonlySet<string> {
     return this.#rulesBySid.get(sid) ?? noIds;
   }
 
   get isEmpty(): boolean {
-    return this.#links.size === 0;
+    return this.#fields.size === 0;
   }
 
-  put(id: string, link: IndexLink): void {
+  put(id: string, fields: IndexedFields): void {
     // In most updates, only the load has changed.
-    if (deepEqual(this.#links.get(id), link)) return;
-    this.#unlink(id);
-    this.#links.set(id, link);
-    this.ids[link.kind].add(id);
-    this.#count(link, 1);
-    if (link.kind === 'ha') addTo(this.#resourcesByNode, link.node ?? '', id);
-    if (link.kind === 'guest')
+    if (deepEqual(this.#fields.get(id), fields)) return;
+    this.#removeFromIndexes(id);
+    this.#fields.set(id, fields);
+    this.ids[fields.kind].add(id);
+    this.#count(fields, 1);
+    if (fields.kind === 'ha') addTo(this.#resourcesByNode, fields.node ?? '', id);
+    if (fields.kind === 'guest')
       for (const kind of guestGroupKinds)
-        addTo(this.#guestGroups[kind], groupKey(kind, link, this.#health.get(id)), id);
-    for (const sid of link.sids) addTo(this.#rulesBySid, sid, id);
+        addTo(this.#guestGroups[kind], groupKey(kind, fields, this.#health.get(id)), id);
+    for (const sid of fields.sids) addTo(this.#rulesBySid, sid, id);
   }
 
   /** Stores the health of a record, and returns whether it changed. */
   setHealth(id: string, health: Health): boolean {
-    const link = this.#links.get(id);
-    if (link === undefined) return false;
+    const fields = this.#fields.get(id);
+    if (fields === undefined) return false;
     const before = this.#health.get(id);
-    if (before !== undefined) this.tallies[link.kind].remove(before);
-    this.tallies[link.kind].add(health);
+    if (before !== undefined) this.tallies[fields.kind].remove(before);
+    this.tallies[fields.kind].add(health);
     this.#health.set(id, health);
-    if (link.kind === 'guest' && before?.runState !== health.runState) {
-      removeFrom(this.#guestGroups.state, groupKey('state', link, before), id);
-      addTo(this.#guestGroups.state, groupKey('state', link, health), id);
+    if (fields.kind === 'guest' && before?.runState !== health.runState) {
+      removeFrom(this.#guestGroups.state, groupKey('state', fields, before), id);
+      addTo(this.#guestGroups.state, groupKey('state', fields, health), id);
     }
     toggle(this.problems, id, isProblemTone(health.state.tone));
-    toggle(this.timed, id, health.timed);
+    toggle(this.timeDependent, id, health.isTimeDependent);
     return before === undefined || !sameState(before, health);
   }
 
   remove(id: string): void {
-    const link = this.#links.get(id);
+    const fields = this.#fields.get(id);
     const health = this.#health.get(id);
-    if (link !== undefined && health !== undefined) this.tallies[link.kind].remove(health);
-    this.#unlink(id);
+    if (fields !== undefined && health !== undefined) this.tallies[fields.kind].remove(health);
+    this.#removeFromIndexes(id);
     this.#health.delete(id);
     this.problems.delete(id);
-    this.timed.delete(id);
+    this.timeDependent.delete(id);
   }
 
-  #unlink(id: string): void {
-    const link = this.#links.get(id);
-    if (link === undefined) return;
-    this.#links.delete(id);
-    this.ids[link.kind].delete(id);
-    this.#count(link, -1);
-    if (link.kind === 'ha') removeFrom(this.#resourcesByNode, link.node ?? '', id);
-    if (link.kind === 'guest')
+  #removeFromIndexes(id: string): void {
+    const fields = this.#fields.get(id);
+    if (fields === undefined) return;
+    this.#fields.delete(id);
+    this.ids[fields.kind].delete(id);
+    this.#count(fields, -1);
+    if (fields.kind === 'ha') removeFrom(this.#resourcesByNode, fields.node ?? '', id);
+    if (fields.kind === 'guest')
       for (const kind of guestGroupKinds)
-        removeFrom(this.#guestGroups[kind], groupKey(kind, link, this.#health.get(id)), id);
-    for (const sid of link.sids) removeFrom(this.#rulesBySid, sid, id);
+        removeFrom(this.#guestGroups[kind], groupKey(kind, fields, this.#health.get(id)), id);
+    for (const sid of fields.sids) removeFrom(this.#rulesBySid, sid, id);
   }
 
-  #count(link: IndexLink, by: 1 | -1): void {
-    if (link.template) this.guestCounts.templates += by;
-    else if (link.haManaged !== null) this.guestCounts[link.haManaged] += by;
+  #count(fields: IndexedFields, by: 1 | -1): void {
+    if (fields.template) this.guestCounts.templates += by;
+    else if (fields.haManaged !== null) this.guestCounts[fields.haManaged] += by;
   }
 }
 
@@ -181,22 +181,22 @@ function sameState(a: Health, b: Health): boolean {
   );
 }
 
-function groupKey(kind: GuestGroupKind, link: IndexLink, health: Health | undefined): string {
+function groupKey(kind: GuestGroupKind, fields: IndexedFields, health: Health | undefined): string {
   if (kind === 'state') return health?.runState ?? '';
-  return (kind === 'node' ? link.node : link.pool) ?? '';
+  return (kind === 'node' ? fields.node : fields.pool) ?? '';
 }
 
 function addTo(map: Map<string, Set<string>>, key: string, id: string): void {
-  const known = map.get(key);
-  if (known === undefined) map.set(key, new Set([id]));
-  else known.add(id);
+  const ids = map.get(key);
+  if (ids === undefined) map.set(key, new Set([id]));
+  else ids.add(id);
 }
 
 function removeFrom(map: Map<string, Set<string>>, key: string, id: string): void {
-  const known = map.get(key);
-  if (known === undefined) return;
-  known.delete(id);
-  if (known.size === 0) map.delete(key);
+  const ids = map.get(key);
+  if (ids === undefined) return;
+  ids.delete(id);
+  if (ids.size === 0) map.delete(key);
 }
 
 function toggle(set: Set<string>, id: string, isMember: boolean): void {

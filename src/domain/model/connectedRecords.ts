@@ -8,7 +8,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { FleetSource } from '../store/fleetSource.ts';
-import { parseConsoleId, type RecordKind, toConsoleId } from './fleetIds.ts';
+import { parseFleetId, type RecordKind, toFleetId } from './fleetIds.ts';
 import { listOfKind } from './recordLinks.ts';
 
 /** The type of a connection. Every view marks the demo as such. */
@@ -33,7 +33,7 @@ export interface ClusterEntry {
 }
 
 /** A connection with its subscriptions and its clock offset. */
-export interface OpenedConnection {
+export interface OpenConnection {
   entry: ModelConnection;
   readonly subscriptions: DisposableStore;
   clockOffsetMs: number;
@@ -44,17 +44,17 @@ export interface OpenedConnection {
  * stores and are not copied.
  */
 export class ConnectedRecords {
-  protected readonly opened = new Map<string, OpenedConnection>();
+  protected readonly openConnections = new Map<string, OpenConnection>();
   /** A cache by fleet id, because parsing an id is several times slower than this lookup. */
   protected readonly byId = new Map<string, FleetRecord>();
   #order: readonly ClusterEntry[] | null = null;
 
   get connections(): readonly ModelConnection[] {
-    return [...this.opened.values()].map(({ entry }) => entry);
+    return [...this.openConnections.values()].map(({ entry }) => entry);
   }
 
   connection(connectionId: string): ModelConnection | undefined {
-    return this.opened.get(connectionId)?.entry;
+    return this.openConnections.get(connectionId)?.entry;
   }
 
   /** Returns all clusters, sorted by name and then by id. */
@@ -69,7 +69,7 @@ export class ConnectedRecords {
 
   clusterEntry(clusterId: string): ClusterEntry | undefined {
     const record = this.cluster(clusterId);
-    const parsed = parseConsoleId(clusterId);
+    const parsed = parseFleetId(clusterId);
     const connection = parsed === null ? undefined : this.connection(parsed.connectionId);
     return record === undefined || connection === undefined
       ? undefined
@@ -106,12 +106,12 @@ export class ConnectedRecords {
 
   /** Returns a record of any kind by its fleet id. */
   record(id: string): FleetRecord | undefined {
-    const known = this.byId.get(id);
-    if (known !== undefined) return known;
-    const parsed = parseConsoleId(id);
+    const cached = this.byId.get(id);
+    if (cached !== undefined) return cached;
+    const parsed = parseFleetId(id);
     const list = parsed === null ? undefined : listOfKind[parsed.kind];
     if (parsed === null || list === undefined) return undefined;
-    return this.opened.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
+    return this.openConnections.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
   }
 
   /** Returns the fleet id for a node name. The node does not have to exist. */
@@ -128,11 +128,11 @@ export class ConnectedRecords {
   }
 
   clockOffsetMs(connectionId: string): number {
-    return this.opened.get(connectionId)?.clockOffsetMs ?? 0;
+    return this.openConnections.get(connectionId)?.clockOffsetMs ?? 0;
   }
 
   /** Converts a server time to the local clock. */
-  toConsoleTime(connectionId: string, serverMs: number): number {
+  toLocalTime(connectionId: string, serverMs: number): number {
     return serverMs + this.clockOffsetMs(connectionId);
   }
 
@@ -141,18 +141,18 @@ export class ConnectedRecords {
     kind: RecordKind,
     list: List,
   ): FleetRecords[List][number] | undefined {
-    const known = this.byId.get(id);
-    if (known !== undefined) return id.startsWith(kind) ? (known as FleetRecords[List][number]) : undefined;
-    const parsed = parseConsoleId(id);
+    const cached = this.byId.get(id);
+    if (cached !== undefined) return id.startsWith(kind) ? (cached as FleetRecords[List][number]) : undefined;
+    const parsed = parseFleetId(id);
     if (parsed === null || parsed.kind !== kind) return undefined;
-    return this.opened.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
+    return this.openConnections.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
   }
 
   #listClusters(): ClusterEntry[] {
-    return [...this.opened.values()]
+    return [...this.openConnections.values()]
       .flatMap(({ entry }) =>
         [...entry.connection.store.list('clusters').values()].map((record) => ({
-          id: toConsoleId(entry.id, record.id),
+          id: toFleetId(entry.id, record.id),
           record,
           connection: entry,
         })),
@@ -161,8 +161,8 @@ export class ConnectedRecords {
   }
 
   protected clusterIdsOf(connectionId: string): string[] {
-    const clusters = this.opened.get(connectionId)?.entry.connection.store.list('clusters');
-    return [...(clusters?.keys() ?? [])].map((id) => toConsoleId(connectionId, id));
+    const clusters = this.openConnections.get(connectionId)?.entry.connection.store.list('clusters');
+    return [...(clusters?.keys() ?? [])].map((id) => toFleetId(connectionId, id));
   }
 
   /** Invalidates the sorted cluster list. Call it when clusters may have been added, removed or renamed. */

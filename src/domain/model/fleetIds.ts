@@ -2,7 +2,7 @@
 export type RecordKind = 'cluster' | 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
 
 /** The parts of a fleet id, which identifies a record across all connections. */
-export interface ParsedConsoleId {
+export interface ParsedFleetId {
   readonly connectionId: string;
   /** The prefix of the id. Tree rows with the prefix `row` or `cat` do not belong to a single record. */
   readonly kind: string;
@@ -14,30 +14,30 @@ export interface ParsedConsoleId {
  * Builds a fleet id by inserting the connection id: `node:prod/pve1` on connection `demo` becomes
  * `node:demo.prod/pve1`.
  */
-export function toConsoleId(connectionId: string, recordId: string): string {
+export function toFleetId(connectionId: string, recordId: string): string {
   const colon = recordId.indexOf(':');
   return `${recordId.slice(0, colon + 1)}${connectionId}.${recordId.slice(colon + 1)}`;
 }
 
-const consoleId = /^([a-z]+):([a-z0-9-]+)\.(.*)$/su;
-const attentionRest = /^(.*?)\/(cluster|node|group|rule|ha|storage|guest)\/(.*)$/su;
+const fleetIdPattern = /^([a-z]+):([a-z0-9-]+)\.(.*)$/su;
+const attentionRowPattern = /^(.*?)\/(cluster|node|group|rule|ha|storage|guest)\/(.*)$/su;
 
 /**
  * Parses a fleet id or the id of a tree row. Returns `null` for connection ids and anything else. Connection ids
  * contain no dot, so the first dot ends them regardless of the cluster key.
  */
-export function parseConsoleId(id: string): ParsedConsoleId | null {
-  const match = consoleId.exec(id);
+export function parseFleetId(id: string): ParsedFleetId | null {
+  const match = fleetIdPattern.exec(id);
   const [, kind, connectionId, rest] = match ?? [];
   if (kind === undefined || connectionId === undefined || rest === undefined) return null;
   if (kind !== 'attention') return { connectionId, kind, recordId: `${kind}:${rest}` };
-  const [, key, recordKind, local] = attentionRest.exec(rest) ?? [];
+  const [, key, recordKind, local] = attentionRowPattern.exec(rest) ?? [];
   if (key === undefined || recordKind === undefined || local === undefined) return null;
   return { connectionId, kind: recordKind, recordId: `${recordKind}:${key}/${local}` };
 }
 
 /** Returns the fleet id of the record that a tree row shows, or that an attention row links to. */
 export function recordIdOfRow(rowId: string): string | null {
-  const parsed = parseConsoleId(rowId);
-  return parsed === null ? null : toConsoleId(parsed.connectionId, parsed.recordId);
+  const parsed = parseFleetId(rowId);
+  return parsed === null ? null : toFleetId(parsed.connectionId, parsed.recordId);
 }

@@ -1,15 +1,15 @@
 import type { Clock } from '../../base/clock.ts';
-import type { BackgroundNotes } from './backgroundNotes.ts';
+import type { BackgroundResults } from './backgroundNotes.ts';
 import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
-import { parseConsoleId, toConsoleId } from './fleetIds.ts';
+import { parseFleetId, toFleetId } from './fleetIds.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { MemberKind } from './judgement.ts';
 import type { MutableChange } from './modelChange.ts';
-import { leftOn, NodeLosses } from './nodeLosses.ts';
-import { linkOf } from './recordLinks.ts';
-import { Touched } from './touchedRecords.ts';
-import { verdictOn, verdictOnNode } from './verdicts.ts';
+import { captureNodeState, NodeOutageTracker } from './nodeLosses.ts';
+import { indexedFieldsOf } from './recordLinks.ts';
+import { AffectedRecords } from './touchedRecords.ts';
+import { recordHealth, nodeHealth } from './verdicts.ts';
 
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
@@ -20,9 +20,9 @@ const emptyIndex = new ClusterIndex();
 
 /** Keeps the index of each cluster and the health of its records up to date, reevaluating only what a change affects. */
 export class FleetIndexer {
-  readonly losses = new NodeLosses();
+  readonly outages = new NodeOutageTracker();
   readonly #model: IndexedModel;
-  readonly #notes: BackgroundNotes;
+  readonly #results: BackgroundResults;
   readonly #clock: Clock;
   readonly #indexes = new Map<string, ClusterIndex>();
   readonly #clusterOf = new Map<string, string>();
@@ -31,9 +31,9 @@ export class FleetIndexer {
   /** The VMIDs of each cluster's unexpectedly stopped guests, as of its last update. */
   readonly #stoppedGuests = new Map<string, readonly number[]>();
 
-  constructor(model: IndexedModel, notes: BackgroundNotes, clock: Clock) {
+  constructor(model: IndexedModel, results: BackgroundResults, clock: Clock) {
     this.#model = model;
-    this.#notes = notes;
+    this.#results = results;
     this.#clock = clock;
   }
 
@@ -57,17 +57,17 @@ export class FleetIndexer {
     ids: { readonly removed: readonly string[]; readonly changed: readonly string[] },
     change: MutableChange,
   ): void {
-    const touched = new Touched();
+    const affected = new AffectedRecords();
     for (const id of ids.removed) {
       change.removed.add(id);
-      this.#removeRecord(id, touched);
+      this.#removeRecord(id, affected);
     }
     for (const id of ids.changed) {
       change.changed.add(id);
-      this.#indexRecord(id, touched);
+      this.#indexRecord(id, affected);
     }
-    this.reevaluate(touched, change);
-    for (const clusterId of touched.clusters) this.refreshContext(clusterId, change);
+    this.reevaluate(affected, change);
+    for (const clusterId of affected.clusters) this.refreshContext(clusterId, change);
   }
 
   /** Removes all clusters and records of a connection. */
@@ -76,8 +76,8 @@ export class FleetIndexer {
     for (const [id, clusterId] of [...this.#clusterOf]) {
       if (!clusterId.startsWith(prefix)) continue;
       this.#clusterOf.delete(id);
-      this.losses.forget(id);
-      this.#notes.forget(id);
+      this.outages.delete(id);
+      this.#results.delete(id);
       change.changed.delete(id);
       change.removed.add(id);
     }
@@ -85,34 +85,34 @@ export class FleetIndexer {
       for (const clusterId of [...map.keys()]) {
         if (!clusterId.startsWith(prefix)) continue;
         map.delete(clusterId);
-        this.#notes.forget(clusterId);
+        this.#results.delete(clusterId);
         change.removed.add(clusterId);
       }
     }
   }
 
   /** Reevaluates the health of records. Nodes come first, because the states of guests depend on whether their node is online. */
-  reevaluate(touched: Touched, change: MutableChange): void {
-    for (const id of touched.joined) {
+  reevaluate(affected: AffectedRecords, change: MutableChange): void {
+    for (const id of affected.related) {
       if (!this.#clusterOf.has(id)) continue;
       change.changed.add(id);
-      if (id.startsWith('node:')) touched.nodes.add(id);
+      if (id.startsWith('node:')) affected.nodes.add(id);
     }
-    for (const id of touched.nodes) this.#reevaluateNode(id, touched, change);
-    for (const id of touched.others) {
+    for (const id of affected.nodes) this.#reevaluateNode(id, affected, change);
+    for (const id of affected.others) {
       const clusterId = this.#clusterOf.get(id);
       if (clusterId === undefined) continue;
-      const health = verdictOn(this.#model, id, clusterId, this.#clock.now());
+      const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
       if (health !== undefined && this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     }
   }
 
   /** Reevaluates the records whose health can change with time alone. */
   reevaluateTimed(change: MutableChange): void {
-    const touched = new Touched();
+    const affected = new AffectedRecords();
     for (const index of this.#indexes.values())
-      for (const id of index.timed) touched.of(id, index.link(id)?.kind);
-    this.reevaluate(touched, change);
+      for (const id of index.timeDependent) affected.add(id, index.fields(id)?.kind);
+    this.reevaluate(affected, change);
   }
 
   /** Recomputes the context of a cluster. If that affects its rows, the cluster is added to `change.contexts`. */
@@ -130,90 +130,90 @@ export class FleetIndexer {
     // The state of a group depends on the cluster's placement model, which is part of the signature.
     const index = this.index(clusterId);
     for (const id of index.ids.group) {
-      const health = verdictOn(this.#model, id, clusterId, this.#clock.now());
+      const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
       if (health !== undefined) index.setHealth(id, health);
     }
   }
 
-  #reevaluateNode(id: string, touched: Touched, change: MutableChange): void {
+  #reevaluateNode(id: string, affected: AffectedRecords, change: MutableChange): void {
     const model = this.#model;
     const clusterId = this.#clusterOf.get(id);
     const node = model.node(id);
     if (clusterId === undefined || node === undefined) return;
-    const previousShutdown = this.losses.shutdownOf(id);
-    const hasMembershipChanged = this.losses.observe(id, node, this.#clock.now(), () =>
-      leftOn(model, clusterId, node.name),
+    const previousShutdown = this.outages.shutdownOf(id);
+    const hasMembershipChanged = this.outages.observe(id, node, this.#clock.now(), () =>
+      captureNodeState(model, clusterId, node.name),
     );
-    if (this.losses.shutdownOf(id) !== previousShutdown) touched.membersOn(model, id, clusterId);
-    const health = verdictOnNode(model, id, clusterId, node, this.losses.get(id));
+    if (this.outages.shutdownOf(id) !== previousShutdown) affected.addNodeMembers(model, id, clusterId);
+    const health = nodeHealth(model, id, clusterId, node, this.outages.get(id));
     if (this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     if (!hasMembershipChanged) return;
-    if (this.losses.has(id)) this.#notes.withdrawPromise(clusterId);
-    else this.#notes.setFailureTolerance(clusterId, null);
-    touched.membersOn(model, id, clusterId);
+    if (this.outages.has(id)) this.#results.discardPositiveTolerance(clusterId);
+    else this.#results.setFailureTolerance(clusterId, null);
+    affected.addNodeMembers(model, id, clusterId);
   }
 
   /** Adds or updates a record in its cluster's index, and collects the records that depend on it. */
-  #indexRecord(id: string, touched: Touched): void {
+  #indexRecord(id: string, affected: AffectedRecords): void {
     const model = this.#model;
     if (id.startsWith('cluster:')) {
-      touched.clusters.add(id);
-      for (const nodeId of this.index(id).ids.node) touched.nodes.add(nodeId);
-      this.#updateStoppedGuests(id, touched);
+      affected.clusters.add(id);
+      for (const nodeId of this.index(id).ids.node) affected.nodes.add(nodeId);
+      this.#updateStoppedGuests(id, affected);
       return;
     }
     const record = model.record(id);
     if (record === undefined || !('cluster' in record)) return;
-    const parsed = parseConsoleId(id);
+    const parsed = parseFleetId(id);
     if (parsed === null) return;
     const clusterId =
-      this.#clusterOf.get(id) ?? toConsoleId(parsed.connectionId, `cluster:${record.cluster}`);
+      this.#clusterOf.get(id) ?? toFleetId(parsed.connectionId, `cluster:${record.cluster}`);
     const index = this.#indexes.get(clusterId) ?? new ClusterIndex();
     this.#indexes.set(clusterId, index);
-    const before = index.link(id);
-    const after = linkOf(parsed.kind as MemberKind, record);
+    const before = index.fields(id);
+    const after = indexedFieldsOf(parsed.kind as MemberKind, record);
     index.put(id, after);
     this.#clusterOf.set(id, clusterId);
-    touched.clusters.add(clusterId);
+    affected.clusters.add(clusterId);
     if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
-      this.losses.noteRunning(model.nodeId(clusterId, after.node), id);
-    if (before === undefined && after.kind === 'node') touched.membersOn(model, id, clusterId);
-    touched.neighbours(model, id, clusterId, before, after);
+      this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
+    if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);
+    affected.addWithRelated(model, id, clusterId, before, after);
   }
 
   /** The cluster's record lists the unexpectedly stopped guests, so guests that are or were listed must be reevaluated. */
-  #updateStoppedGuests(clusterId: string, touched: Touched): void {
+  #updateStoppedGuests(clusterId: string, affected: AffectedRecords): void {
     const { unaskedStops = [], missedStarts = [] } = this.#model.cluster(clusterId) ?? {};
     const previous = this.#stoppedGuests.get(clusterId) ?? [];
     const current = [...unaskedStops.map(({ vmid }) => vmid), ...missedStarts];
     if (previous.length === 0 && current.length === 0) return;
     this.#stoppedGuests.set(clusterId, current);
     for (const vmid of new Set([...previous, ...current]))
-      touched.others.add(this.#model.guestId(clusterId, vmid));
+      affected.others.add(this.#model.guestId(clusterId, vmid));
   }
 
-  #removeRecord(id: string, touched: Touched): void {
+  #removeRecord(id: string, affected: AffectedRecords): void {
     if (id.startsWith('cluster:')) {
-      touched.clusters.add(id);
+      affected.clusters.add(id);
       this.#lastKnown.delete(id);
       this.#signatures.delete(id);
       this.#stoppedGuests.delete(id);
-      this.#notes.forget(id);
+      this.#results.delete(id);
       return;
     }
     const clusterId = this.#clusterOf.get(id);
     if (clusterId === undefined) return;
-    touched.clusters.add(clusterId);
+    affected.clusters.add(clusterId);
     const index = this.index(clusterId);
-    const before = index.link(id);
+    const before = index.fields(id);
     index.remove(id);
     this.#clusterOf.delete(id);
     if (before === undefined) return;
-    this.#notes.forget(id);
-    this.losses.forget(id);
-    if (before.kind === 'node') touched.membersOn(this.#model, id, clusterId);
-    touched.neighbours(this.#model, id, clusterId, before, undefined);
-    touched.forget(id);
+    this.#results.delete(id);
+    this.outages.delete(id);
+    if (before.kind === 'node') affected.addNodeMembers(this.#model, id, clusterId);
+    affected.addWithRelated(this.#model, id, clusterId, before, undefined);
+    affected.delete(id);
     if (index.isEmpty) this.#indexes.delete(clusterId);
   }
 }

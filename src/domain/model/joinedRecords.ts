@@ -9,7 +9,7 @@ import type { RecoveryPrediction } from './lossFates.ts';
 export interface JoinedRecords extends ConnectedRecords {
   index(clusterId: string): ClusterIndex;
   drain(nodeId: string): DrainProgress | undefined;
-  isLost(clusterId: string, node: string | null): boolean;
+  isOffline(clusterId: string, node: string | null): boolean;
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null;
   guestOf(resourceId: string): Guest | undefined;
   resourceIdOf(guestId: string): string | undefined;

@@ -1,7 +1,7 @@
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 
 /** The NetBox data of a cluster, node or guest. */
-export interface NetBoxNote {
+export interface NetBoxStatus {
   /** `null` if NetBox has no matching object, or if only the pending changes are known. */
   readonly object: NetBoxObject | null;
   /** A short description of each change that a sync would write, as of the last comparison. */

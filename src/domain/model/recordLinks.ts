@@ -4,8 +4,8 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { keepsBusy } from '../../ha/prediction/maintenanceState.ts';
-import { standstillOf } from '../states/guestStates.ts';
-import type { IndexLink } from './clusterIndex.ts';
+import { inactiveStatusOf } from '../states/guestStates.ts';
+import type { IndexedFields } from './clusterIndex.ts';
 import type { RecordKind } from './fleetIds.ts';
 import type { MemberKind } from './judgement.ts';
 
@@ -21,7 +21,7 @@ export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
 } satisfies Record<RecordKind, FleetListName>;
 
 /** Extracts the indexed fields of a record. */
-export function linkOf(kind: MemberKind, record: FleetRecord): IndexLink {
+export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedFields {
   const guest = kind === 'guest' ? (record as Guest) : null;
   return {
     kind,
@@ -34,6 +34,6 @@ export function linkOf(kind: MemberKind, record: FleetRecord): IndexLink {
     isBusy: kind === 'ha' ? keepsBusy(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
     template: guest?.template ?? false,
-    standstill: standstillOf(guest),
+    inactiveStatus: inactiveStatusOf(guest),
   };
 }

@@ -4,8 +4,8 @@ import type { Me } from '../../contract/intent/identity.ts';
 export interface WritePermissions {
   readonly connectionName: string;
   /** Returns the display name for one of the server's cluster keys. */
-  readonly nameCluster: (key: string) => string;
+  readonly clusterNameOf: (key: string) => string;
   /** Whether the server supports changes at all; `null` if not known yet. */
-  readonly isOffered: boolean | null;
+  readonly supportsChanges: boolean | null;
   readonly me: Pick<Me, 'permissions' | 'writes_enabled' | 'writable_clusters'> | null;
 }

@@ -1,4 +1,4 @@
-import { parseConsoleId } from './fleetIds.ts';
+import { parseFleetId } from './fleetIds.ts';
 
 /** Identifies a Proxmox task and the connection through which it is read. */
 export interface TaskAddress {
@@ -9,8 +9,8 @@ export interface TaskAddress {
 }
 
 /** Returns the address of a task in a cluster; `null` if `clusterId` is not the fleet id of a cluster. */
-export function taskAt(clusterId: string, upid: string): TaskAddress | null {
-  const { connectionId, kind, recordId } = parseConsoleId(clusterId) ?? {};
+export function taskAddressOf(clusterId: string, upid: string): TaskAddress | null {
+  const { connectionId, kind, recordId } = parseFleetId(clusterId) ?? {};
   return connectionId === undefined || kind !== 'cluster' || recordId === undefined
     ? null
     : { connectionId, cluster: recordId.slice('cluster:'.length), upid };

@@ -1,37 +1,37 @@
-import type { IndexLink } from './clusterIndex.ts';
+import type { IndexedFields } from './clusterIndex.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { MemberKind } from './judgement.ts';
 
 /** Collects the records whose health or text depends on a change. */
-export class Touched {
+export class AffectedRecords {
   readonly clusters = new Set<string>();
   readonly nodes = new Set<string>();
   /** Resources, guests, storages, rules and groups to reevaluate. */
   readonly others = new Set<string>();
   /** Records whose text mentions a changed record. */
-  readonly joined = new Set<string>();
+  readonly related = new Set<string>();
 
-  of(id: string, kind: MemberKind | undefined): void {
+  add(id: string, kind: MemberKind | undefined): void {
     if (kind === 'node') this.nodes.add(id);
     else this.others.add(id);
   }
 
-  forget(id: string): void {
+  delete(id: string): void {
     this.nodes.delete(id);
     this.others.delete(id);
-    this.joined.delete(id);
+    this.related.delete(id);
   }
 
   /** Adds a record that was added, changed or removed, together with its current and previous related records. */
-  neighbours(
+  addWithRelated(
     model: JoinedRecords,
     id: string,
     clusterId: string,
-    before: IndexLink | undefined,
-    after: IndexLink | undefined,
+    before: IndexedFields | undefined,
+    after: IndexedFields | undefined,
   ): void {
     const kind = (after ?? before)?.kind;
-    if (after !== undefined) this.of(id, kind);
+    if (after !== undefined) this.add(id, kind);
     const moved =
       before?.node !== after?.node ||
       before?.isBusy !== after?.isBusy ||
@@ -39,21 +39,21 @@ export class Touched {
       (before === undefined) !== (after === undefined);
     if (moved && (kind === 'ha' || kind === 'guest')) {
       for (const node of [before?.node, after?.node]) {
-        if (node !== null && node !== undefined) this.joined.add(model.nodeId(clusterId, node));
+        if (node !== null && node !== undefined) this.related.add(model.nodeId(clusterId, node));
       }
     }
-    if (kind === 'guest' && (before?.standstill ?? null) !== (after?.standstill ?? null)) {
+    if (kind === 'guest' && (before?.inactiveStatus ?? null) !== (after?.inactiveStatus ?? null)) {
       const resourceId = model.resourceIdOf(id);
       if (resourceId !== undefined) this.others.add(resourceId);
     }
     if (kind === 'ha') {
       const sid = id.slice(id.lastIndexOf('/') + 1);
-      for (const ruleId of model.index(clusterId).rulesNaming(sid)) this.others.add(ruleId);
-      this.joined.add(model.guestId(clusterId, Number(sid.slice(sid.indexOf(':') + 1))));
+      for (const ruleId of model.index(clusterId).rulesReferencing(sid)) this.others.add(ruleId);
+      this.related.add(model.guestId(clusterId, Number(sid.slice(sid.indexOf(':') + 1))));
     }
     if (kind === 'rule') {
       for (const sid of new Set([...(before?.sids ?? []), ...(after?.sids ?? [])]))
-        this.joined.add(model.resourceId(clusterId, sid));
+        this.related.add(model.resourceId(clusterId, sid));
     }
   }
 
@@ -61,7 +61,7 @@ export class Touched {
    * Adds the guests and HA resources of a node and all storages, because their states depend on whether the node is
    * online.
    */
-  membersOn(model: JoinedRecords, nodeId: string, clusterId: string): void {
+  addNodeMembers(model: JoinedRecords, nodeId: string, clusterId: string): void {
     const name = nodeId.slice(nodeId.lastIndexOf('/') + 1);
     const index = model.index(clusterId);
     for (const id of [...index.guestsOn(name), ...index.resourcesOn(name), ...index.ids.storage])

@@ -14,8 +14,8 @@ export const requiredSections = [
 ] as const satisfies SectionName[];
 
 /** Returns one sentence for each section of a cluster that is missing or incomplete. */
-export function unreadParts(cluster: Cluster, parts: readonly SectionName[] = requiredSections): string[] {
-  return parts.flatMap((name) => [
+export function describeMissingSections(cluster: Cluster, sectionNames: readonly SectionName[] = requiredSections): string[] {
+  return sectionNames.flatMap((name) => [
     ...toList(whyNotRead(name, cluster.sections[name])),
     ...toList(name === 'resources' ? whyHidden(cluster, 'guests') : null),
   ]);
@@ -26,21 +26,21 @@ function toList(reason: string | null): string[] {
 }
 
 /** For each kind of record, the section that provides it and the other section that its health depends on. */
-const partsOf: Readonly<Record<MemberKind, { readonly own: SectionName; readonly beside?: SectionName }>> = {
-  node: { own: 'status', beside: 'haStatus' },
-  group: { own: 'haGroups' },
-  rule: { own: 'haRules' },
-  ha: { own: 'haStatus', beside: 'haResources' },
-  storage: { own: 'resources' },
-  guest: { own: 'resources' },
+const sectionsByKind: Readonly<Record<MemberKind, { readonly primary: SectionName; readonly secondary?: SectionName }>> = {
+  node: { primary: 'status', secondary: 'haStatus' },
+  group: { primary: 'haGroups' },
+  rule: { primary: 'haRules' },
+  ha: { primary: 'haStatus', secondary: 'haResources' },
+  storage: { primary: 'resources' },
+  guest: { primary: 'resources' },
 };
 
 /**
  * Returns which records of a kind are stale because a section failed to load. `good` means only the healthy ones,
  * because a problem that the other section still reports is current.
  */
-export function memoriesOf(kind: MemberKind, { sections }: Cluster): 'all' | 'good' | 'none' {
-  const { own, beside } = partsOf[kind];
-  if (sections[own].state === 'failed') return 'all';
-  return beside !== undefined && sections[beside].state === 'failed' ? 'good' : 'none';
+export function staleRecordsOf(kind: MemberKind, { sections }: Cluster): 'all' | 'good' | 'none' {
+  const { primary, secondary } = sectionsByKind[kind];
+  if (sections[primary].state === 'failed') return 'all';
+  return secondary !== undefined && sections[secondary].state === 'failed' ? 'good' : 'none';
 }

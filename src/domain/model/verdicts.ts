@@ -3,8 +3,8 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { standstillOf, whyItShouldRun } from '../states/guestStates.ts';
-import { parseConsoleId } from './fleetIds.ts';
+import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
+import { parseFleetId } from './fleetIds.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import {
   type Health,
@@ -15,31 +15,31 @@ import {
   evaluateRule,
   evaluateStorage,
 } from './judgement.ts';
-import type { NodeLoss } from './nodeLosses.ts';
+import type { NodeOutage } from './nodeLosses.ts';
 
 /** Gathers the related records of a node from the model and evaluates its health. */
-export function verdictOnNode(
+export function nodeHealth(
   model: JoinedRecords,
   id: string,
   clusterId: string,
   node: ClusterNode,
-  loss: NodeLoss | undefined,
+  outage: NodeOutage | undefined,
 ): Health {
-  const wentWithIt = (guestId: string): boolean =>
-    loss?.ran.has(guestId) === true || loss?.stopped.has(guestId) === false;
+  const wasAffected = (guestId: string): boolean =>
+    outage?.runningGuests.has(guestId) === true || outage?.stoppedGuests.has(guestId) === false;
   const cluster = model.cluster(clusterId);
   return evaluateNode(node, {
     resources: model.index(clusterId).resourcesOn(node.name).size,
     // Counted only in maintenance mode, because an active node has many resources.
-    busy: isInMaintenance(node) === true ? model.index(clusterId).busyOn(node.name) : null,
+    pendingResources: isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownOf(clusterId, node.name),
     unmanaged:
-      loss === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wentWithIt).length,
+      outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
     clockOffsetMs: offsetOf(model, id),
-    newestReportS: newestReportS(model, clusterId, node),
+    latestReportS: latestReportS(model, clusterId, node),
     haUsed: cluster?.master.state !== 'never',
-    lrmIsReported: cluster?.sections.haStatus.state !== 'notOffered',
+    isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
   });
 }
 
@@ -48,7 +48,7 @@ export function verdictOnNode(
  * drift. It is computed only for a node in maintenance mode, because Proxmox itself flags outdated reports of other
  * nodes.
  */
-export function newestReportS(model: JoinedRecords, clusterId: string, { lrm }: ClusterNode): number | null {
+export function latestReportS(model: JoinedRecords, clusterId: string, { lrm }: ClusterNode): number | null {
   if (lrm?.state !== 'maintenance') return null;
   const reports = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id)?.lrm ?? []);
   const times = [...reports, model.cluster(clusterId)?.master].flatMap((report) =>
@@ -61,7 +61,7 @@ export function newestReportS(model: JoinedRecords, clusterId: string, { lrm }: 
 const storageGraceS = 10 * 60;
 
 /** Gathers the related records of any other record and evaluates its health. Returns `undefined` if it was removed. */
-export function verdictOn(
+export function recordHealth(
   model: JoinedRecords,
   id: string,
   clusterId: string,
@@ -71,32 +71,32 @@ export function verdictOn(
   if (record === undefined) return undefined;
   if (id.startsWith('ha:')) {
     const resource = record as HaResource;
-    const nodeLost = model.isLost(clusterId, resource.node);
-    const outcome = nodeLost ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid) : undefined;
+    const isNodeOffline = model.isOffline(clusterId, resource.node);
+    const outcome = isNodeOffline ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid) : undefined;
     return evaluateResource(resource, {
       nowMs,
       clockOffsetMs: offsetOf(model, id),
-      nodeLost,
+      isNodeOffline,
       nodeShutdown: model.shutdownOf(clusterId, resource.node),
-      standstill: standstillOf(model.guestOf(id)),
-      whyStuck: outcome?.fate === 'stuck' ? outcome.why : null,
+      inactiveStatus: inactiveStatusOf(model.guestOf(id)),
+      noNodeReason: outcome?.fate === 'stuck' ? outcome.why : null,
     });
   }
   if (id.startsWith('guest:')) {
     const guest = record as Guest;
     const cluster = model.cluster(clusterId);
     return evaluateGuest(guest, {
-      nodeLost: model.isLost(clusterId, guest.node),
-      shouldRun: cluster === undefined ? null : whyItShouldRun(guest, cluster),
+      isNodeOffline: model.isOffline(clusterId, guest.node),
+      stopReason: cluster === undefined ? null : unexpectedStopReason(guest, cluster),
     });
   }
   if (id.startsWith('storage:')) {
     const storage = record as ClusterStorage;
-    const nodesWhere = (isSo: (node: ClusterNode | undefined, name: string) => boolean): Set<string> =>
-      new Set(storage.nodes.filter((name) => isSo(model.node(model.nodeId(clusterId, name)), name)));
+    const nodesWhere = (matches: (node: ClusterNode | undefined, name: string) => boolean): Set<string> =>
+      new Set(storage.nodes.filter((name) => matches(model.node(model.nodeId(clusterId, name)), name)));
     return evaluateStorage(storage, {
-      lostNodes: nodesWhere((node, name) => model.isLost(clusterId, name) || node?.status === 'unknown'),
-      newNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
+      offlineNodes: nodesWhere((node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown'),
+      startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
     });
   }
   if (id.startsWith('rule:')) {
@@ -111,5 +111,5 @@ export function verdictOn(
 }
 
 function offsetOf(model: JoinedRecords, id: string): number {
-  return model.clockOffsetMs(parseConsoleId(id)?.connectionId ?? '');
+  return model.clockOffsetMs(parseFleetId(id)?.connectionId ?? '');
 }

@@ -4,54 +4,54 @@ import { type Alarm, isRisk, isPersistent } from '../alarms/alarm.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { notificationMessages } from './notificationMessages.ts';
-import { headlineWithCluster, placeName } from './placedNews.ts';
+import { headlineWithCluster, alarmSourceName } from './placedNews.ts';
 
 /**
  * Maximum lengths of the explanation: about ten lines of a narrow side bar, and about six if guests are listed after
  * it.
  */
-const meaningLength = 340;
-const crowdedLength = 180;
+const maxExplanationLength = 340;
+const maxLengthWithGuests = 180;
 const maxNames = 4;
 
 /**
  * Summarizes the most severe alarm, its guests and the other active alarms, for which the status bar and the rows
  * have no room. The text has no elapsed times. It is empty if there are no unacknowledged alarms.
  */
-export function alarmBrief(model: FleetModel): string {
+export function alarmSummary(model: FleetModel): string {
   const [first, ...others] = model.alarms
-    .leading()
+    .prominent()
     .filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm));
   if (first === undefined) return '';
   const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
     kind === 'nodeLost' && clusterId === first.clusterId;
   // Next to a mere risk, a failed connection is worth mentioning, because it may hide something worse.
-  const counts = (alarm: Alarm): boolean => !isRisk(alarm) || (isRisk(first) && alarm.kind === 'connection');
-  const beside = others.filter((alarm) => counts(alarm) && !isSameOutage(alarm));
+  const isWorthListing = (alarm: Alarm): boolean => !isRisk(alarm) || (isRisk(first) && alarm.kind === 'connection');
+  const otherAlarms = others.filter((alarm) => isWorthListing(alarm) && !isSameOutage(alarm));
   // The status bar names nodes that are offline together, so the summary explains both.
-  const fellow = first.kind === 'nodeLost' ? others.find(isSameOutage) : undefined;
-  const brief = `${meaningOf(model, first)}${fellow === undefined ? guestsOf(first) : ` ${meaningOf(model, fellow)}`}`;
-  const headlines = beside.map((alarm) =>
+  const relatedOutage = first.kind === 'nodeLost' ? others.find(isSameOutage) : undefined;
+  const summary = `${explanationOf(model, first)}${relatedOutage === undefined ? affectedGuestsText(first) : ` ${explanationOf(model, relatedOutage)}`}`;
+  const headlines = otherAlarms.map((alarm) =>
     alarm.clusterId === first.clusterId ? staticHeadline(alarm) : headlineWithCluster(model, alarm, staticHeadline(alarm)),
   );
   return headlines.length === 0
-    ? brief
-    : `${brief} ${notificationMessages.otherAlarms({ alarms: firstNames(headlines, 2) })}`;
+    ? summary
+    : `${summary} ${notificationMessages.otherAlarms({ alarms: firstNames(headlines, 2) })}`;
 }
 
 /** Formats the explanation of an alarm without its condition, which the status bar and the row already show. */
-function meaningOf(model: FleetModel, alarm: Alarm): string {
-  const { subject, meaning } = alarm;
-  const place = placeName(model, alarm);
-  const explanation = plainText(meaning, meaningLength);
+function explanationOf(model: FleetModel, alarm: Alarm): string {
+  const { subject, explanation: meaning } = alarm;
+  const place = alarmSourceName(model, alarm);
+  const explanation = plainText(meaning, maxExplanationLength);
   return subject !== null && model.clusters().length > 1
     ? notificationMessages.briefInCluster({ subject, cluster: place, explanation })
     : notificationMessages.brief({ subject: subject ?? place, explanation });
 }
 
 /** Lists the affected guests if there is room and the alarm does not name them. An offline node's explanation always does. */
-function guestsOf({ kind, meaning, guests, namesAllGuests }: Alarm): string {
-  if (kind === 'nodeLost' || meaning.length > crowdedLength || guests.length === 0 || namesAllGuests === true)
+function affectedGuestsText({ kind, explanation: meaning, guests, namesAllGuests }: Alarm): string {
+  if (kind === 'nodeLost' || meaning.length > maxLengthWithGuests || guests.length === 0 || namesAllGuests === true)
     return '';
   const names = firstNames(
     guests.map(({ name }) => name),

@@ -5,7 +5,7 @@
 export class DebouncedState {
   #reported: boolean | null;
   #value: boolean | null = null;
-  #isReadable = false;
+  #isKnown = false;
   #changedMs = 0;
   #sawChange = false;
   #previousMs: number | null = null;
@@ -26,17 +26,17 @@ export class DebouncedState {
   }
 
   /** Whether the last known value is `true`. */
-  get isBad(): boolean {
+  get isActive(): boolean {
     return this.#value === true;
   }
 
   /** Whether it is inactive and has no pending transition, so that it can be discarded. */
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     return this.#value !== true && this.#reported !== true;
   }
 
   observe(value: boolean | null, nowMs: number): void {
-    this.#isReadable = value !== null;
+    this.#isKnown = value !== null;
     if (value === null || value === this.#value) return;
     this.#previousMs = this.#sawChange ? nowMs - this.changedMs : null;
     this.#sawChange = this.#value !== null;
@@ -47,7 +47,7 @@ export class DebouncedState {
 
   /** The transition that is waiting to be reported, if any. */
   get transition(): 'rise' | 'fall' | null {
-    if (!this.#isReadable || this.#value === null || this.#value === this.#reported) return null;
+    if (!this.#isKnown || this.#value === null || this.#value === this.#reported) return null;
     return this.#value ? 'rise' : 'fall';
   }
 

@@ -11,13 +11,13 @@ const pollMs = 1_000;
  * @param isSomebodyThere returns whether the user is active in the window.
  */
 export async function waitForDismissal(
-  { holds }: Pick<Notification, 'holds'>,
+  { isRelevant: holds }: Pick<Notification, 'isRelevant'>,
   clock: Clock,
-  isSomebodyThere: () => boolean,
+  isUserActive: () => boolean,
 ): Promise<void> {
   let readMs = 0;
   while (holds() && readMs < readingTimeMs) {
     await delay(clock, pollMs);
-    if (isSomebodyThere()) readMs += pollMs;
+    if (isUserActive()) readMs += pollMs;
   }
 }

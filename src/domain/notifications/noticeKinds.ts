@@ -40,11 +40,11 @@ function isFollowUp(transition: TransitionName): transition is FollowUp {
  * The minimum interval between notifications of one transition and cluster. Transitions within it are reported
  * together afterward.
  */
-export const quietMs = 10 * 60_000;
+export const cooldownMs = 10 * 60_000;
 
 /** The notification settings. They are read each time they are needed, so changes apply immediately. */
 export interface NotificationSettings {
-  readonly isOn: (kind: NotificationKind) => boolean;
+  readonly isEnabled: (kind: NotificationKind) => boolean;
   /** How long a resource must be in recovery before it counts as stuck. */
   readonly stuckAfterMs: number;
   /** How long HA must be disarmed before a reminder is shown. */
@@ -66,5 +66,5 @@ export interface Notification {
   readonly text: string;
   readonly buttons: readonly NotificationButton[];
   /** Returns whether the notification still applies and no visible page shows the same alarm. */
-  readonly holds: () => boolean;
+  readonly isRelevant: () => boolean;
 }

@@ -3,7 +3,7 @@ import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
 import type { TransitionName, NotificationSettings } from './noticeKinds.ts';
 
 /** An active condition that causes a notification once it has lasted long enough. */
-export interface Sign {
+export interface NotifiableCondition {
   readonly transition: TransitionName;
   /** The id of the alarm, or of one of its guests. */
   readonly subject: string;
@@ -11,25 +11,25 @@ export interface Sign {
 }
 
 /** Returns the conditions among a cluster's alarms that can cause a notification. Acknowledged alarms cause none. */
-export function signsOf(
+export function notifiableConditions(
   alarms: readonly Alarm[],
   settings: Pick<NotificationSettings, 'stuckAfterMs' | 'disarmReminderMs'>,
   nowMs: number,
-): Sign[] {
-  return alarms.flatMap((alarm): Sign[] => {
+): NotifiableCondition[] {
+  return alarms.flatMap((alarm): NotifiableCondition[] => {
     const transition = alarm.kind;
     if (!isNotified(transition) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
-    const own =
+    const started =
       alarmKind(transition).scope === 'guests'
         ? alarm.guests.map(({ id }) => ({ edge: transition, subject: id, alarm }))
         : [{ edge: transition, subject: alarm.id, alarm }];
-    const isLong = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
+    const isReminderDue = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
-      ...own,
-      ...(alarm.haIsDone ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
-      ...(isLong ? [{ edge: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
+      ...started,
+      ...(alarm.isRecoveryFinished ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
+      ...(isReminderDue ? [{ edge: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
     ];
   });
 }

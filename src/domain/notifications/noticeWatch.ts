@@ -9,9 +9,9 @@ import {
   transitionRule,
   type Notification,
   type NotificationSettings,
-  quietMs,
+  cooldownMs,
 } from './noticeKinds.ts';
-import { signsOf } from './noticeSigns.ts';
+import { notifiableConditions } from './noticeSigns.ts';
 import { type NotificationContent, notificationButtons, notificationText } from './noticeWords.ts';
 import { isSameCluster } from './sameCluster.ts';
 
@@ -20,12 +20,12 @@ export interface NotificationMonitorOptions {
   readonly clock: Clock;
   readonly settings: NotificationSettings;
   /** Returns whether the cluster's page is visible, in which case no notification is needed. */
-  readonly isWatched: (clusterId: string) => boolean;
+  readonly isPageVisible: (clusterId: string) => boolean;
   readonly notify: (notification: Notification) => void;
 }
 
 /** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
-interface Reported {
+interface ReportedTransition {
   readonly transition: TransitionName;
   readonly clusterId: string;
   /** The subject, in a form that is the same for all connections. */
@@ -42,13 +42,13 @@ export class NotificationMonitor implements Disposable {
   readonly #options: NotificationMonitorOptions;
   readonly #clusters = new Map<string, ClusterTransitions>();
   readonly #subscription: Disposable;
-  readonly #passed: PassedTime;
-  #reported: Reported[] = [];
+  readonly #elapsed: PassedTime;
+  #reported: ReportedTransition[] = [];
   #timer: Disposable | null = null;
 
   constructor(options: NotificationMonitorOptions) {
     this.#options = options;
-    this.#passed = new PassedTime(options.clock);
+    this.#elapsed = new PassedTime(options.clock);
     this.#subscription = options.model.onDidChange((change) => this.#modelChanged(change));
     this.#observe(options.model.clusters().map(({ id }) => id));
     this.#flush();
@@ -66,14 +66,14 @@ export class NotificationMonitor implements Disposable {
 
   #modelChanged(change: ModelChange): void {
     const { model } = this.#options;
-    const known = model.clusters().map(({ id }) => id);
-    const currentIds = new Set(known);
+    const clusterIds = model.clusters().map(({ id }) => id);
+    const currentIds = new Set(clusterIds);
     for (const id of this.#clusters.keys()) if (!currentIds.has(id)) this.#clusters.delete(id);
     const touched = new Set(
       [...change.changed, ...change.removed, ...change.contexts].flatMap((id) => model.clusterIdOf(id) ?? []),
     );
     // A removed record no longer identifies its cluster. Removals are rare enough to check all clusters.
-    this.#observe(change.ticked || change.removed.size > 0 ? known : known.filter((id) => touched.has(id)));
+    this.#observe(change.ticked || change.removed.size > 0 ? clusterIds : clusterIds.filter((id) => touched.has(id)));
     this.#flush();
   }
 
@@ -89,7 +89,7 @@ export class NotificationMonitor implements Disposable {
         model.lastKnown(id) === null &&
         sections.status.state === 'read' &&
         sections.haStatus.state === 'read';
-      transitions.observe(signsOf(model.alarms.of(id), settings, nowMs), isComplete, this.#passed.ms);
+      transitions.observe(notifiableConditions(model.alarms.forCluster(id), settings, nowMs), isComplete, this.#elapsed.ms);
     }
   }
 
@@ -97,65 +97,65 @@ export class NotificationMonitor implements Disposable {
     const { clock } = this.#options;
     this.#timer?.dispose();
     this.#timer = null;
-    const passedMs = this.#passed.ms;
-    this.#reported = this.#reported.filter(({ atMs }) => passedMs - atMs < quietMs);
-    const unreadable: [clusterId: string, edge: DueTransition][] = [];
+    const elapsedMs = this.#elapsed.ms;
+    this.#reported = this.#reported.filter(({ atMs }) => elapsedMs - atMs < cooldownMs);
+    const unreachable: [clusterId: string, edge: DueTransition][] = [];
     let nextMs: number | null = null;
     for (const [clusterId, cluster] of this.#clusters) {
-      this.#notifyPartition(clusterId, cluster, passedMs);
-      const due = cluster.due(passedMs);
+      this.#notifyPartition(clusterId, cluster, elapsedMs);
+      const due = cluster.due(elapsedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
-      const fresh = due.transitions.filter((transition) => this.#shouldNotify(clusterId, cluster, transition, passedMs));
-      for (const { cell } of due.transitions) cell.accept();
-      for (const one of fresh) if (one.transition === 'unreachable') unreadable.push([clusterId, one]);
-      this.#notifyCluster(clusterId, cluster, fresh, passedMs);
+      const fresh = due.transitions.filter((transition) => this.#shouldNotify(clusterId, cluster, transition, elapsedMs));
+      for (const { state } of due.transitions) state.accept();
+      for (const item of fresh) if (item.transition === 'unreachable') unreachable.push([clusterId, item]);
+      this.#notifyCluster(clusterId, cluster, fresh, elapsedMs);
     }
-    this.#notifyUnreachable(unreadable, passedMs);
-    if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - passedMs));
+    this.#notifyUnreachable(unreachable, elapsedMs);
+    if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - elapsedMs));
   }
 
   /**
    * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
    * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
    */
-  #notifyPartition(clusterId: string, cluster: ClusterTransitions, passedMs: number): void {
+  #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
-    const [split] = cluster.rising('splitView');
-    const lost = cluster.active('nodeLost');
+    const [split] = cluster.unreported('splitView');
+    const offline = cluster.active('nodeLost');
     // Without an impact, the partitions are unknown and the alarm says nothing about guests.
-    if (entry === undefined || split === undefined || split.alarm.cost === null || lost.length === 0) return;
-    const untold = cluster.rising('nodeLost');
-    if (untold.length === 0 && lost.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
-      split.cell.accept();
+    if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0) return;
+    const unreported = cluster.unreported('nodeLost');
+    if (unreported.length === 0 && offline.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
+      split.state.accept();
       return;
     }
-    const isDue = cluster.due(passedMs).transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
-    if (!isDue || !this.#shouldNotify(clusterId, cluster, split, passedMs)) return;
-    for (const node of untold) this.#remember(clusterId, node, passedMs);
-    for (const { transition, cell } of [split, ...untold]) {
-      cell.accept();
-      cluster.reported(transition, passedMs);
+    const isDue = cluster.due(elapsedMs).transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
+    if (!isDue || !this.#shouldNotify(clusterId, cluster, split, elapsedMs)) return;
+    for (const node of unreported) this.#recordReport(clusterId, node, elapsedMs);
+    for (const { transition, state } of [split, ...unreported]) {
+      state.accept();
+      cluster.markReported(transition, elapsedMs);
     }
-    this.#notify('splitView', { model, entries: [entry], transitions: [split] }, untold);
+    this.#notify('splitView', { model, entries: [entry], transitions: [split] }, unreported);
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
-  #shouldNotify(clusterId: string, cluster: ClusterTransitions, due: DueTransition, passedMs: number): boolean {
-    const { settings, isWatched } = this.#options;
-    if (!settings.isOn(transitionRule(due.transition).kind) || isWatched(clusterId)) return false;
+  #shouldNotify(clusterId: string, cluster: ClusterTransitions, due: DueTransition, elapsedMs: number): boolean {
+    const { settings, isPageVisible } = this.#options;
+    if (!settings.isEnabled(transitionRule(due.transition).kind) || isPageVisible(clusterId)) return false;
     // Each connection reports its own loss of contact.
     const before = due.transition === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
-    if (before === undefined) this.#remember(clusterId, due, passedMs);
-    else cluster.reported(due.transition, before.atMs);
+    if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
+    else cluster.markReported(due.transition, before.atMs);
     return before === undefined;
   }
 
-  #remember(clusterId: string, due: DueTransition, atMs: number): void {
+  #recordReport(clusterId: string, due: DueTransition, atMs: number): void {
     this.#reported.push({ transition: due.transition, clusterId, subject: subjectOf(due), atMs });
   }
 
-  #reportOf(clusterId: string, due: DueTransition): Reported | undefined {
+  #reportOf(clusterId: string, due: DueTransition): ReportedTransition | undefined {
     return this.#reported.find(
       (reported) =>
         reported.transition === due.transition &&
@@ -164,13 +164,13 @@ export class NotificationMonitor implements Disposable {
     );
   }
 
-  #notifyCluster(clusterId: string, cluster: ClusterTransitions, due: readonly DueTransition[], passedMs: number): void {
+  #notifyCluster(clusterId: string, cluster: ClusterTransitions, due: readonly DueTransition[], elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     if (entry === undefined || due.length === 0) return;
     const byTransition = new Map<TransitionName, DueTransition[]>();
-    for (const one of due) byTransition.set(one.transition, [...(byTransition.get(one.transition) ?? []), one]);
-    for (const transition of byTransition.keys()) cluster.reported(transition, passedMs);
+    for (const item of due) byTransition.set(item.transition, [...(byTransition.get(item.transition) ?? []), item]);
+    for (const transition of byTransition.keys()) cluster.markReported(transition, elapsedMs);
     for (const transition of transitionNames) {
       const transitions = byTransition.get(transition);
       // Unreachable clusters are reported together.
@@ -180,41 +180,41 @@ export class NotificationMonitor implements Disposable {
   }
 
   /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
-  #notifyUnreachable(due: readonly (readonly [clusterId: string, edge: DueTransition])[], passedMs: number): void {
+  #notifyUnreachable(due: readonly (readonly [clusterId: string, edge: DueTransition])[], elapsedMs: number): void {
     const { model } = this.#options;
     const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
     const byConnection = new Map<string, { readonly entries: ClusterEntry[]; readonly transitions: DueTransition[] }>();
     for (const [id, cluster] of this.#clusters) {
       const entry = model.clusterEntry(id);
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
-      const transition = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('unreachable')[0];
+      const transition = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.unreported('unreachable')[0];
       if (transition === undefined) continue;
-      if (!due.some(([clusterId]) => clusterId === id) && !this.#shouldNotify(id, cluster, transition, passedMs))
+      if (!due.some(([clusterId]) => clusterId === id) && !this.#shouldNotify(id, cluster, transition, elapsedMs))
         continue;
-      transition.cell.accept();
-      cluster.reported('unreachable', passedMs);
-      const known = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
-      known.entries.push(entry);
-      known.transitions.push(transition);
-      byConnection.set(entry.connection.id, known);
+      transition.state.accept();
+      cluster.markReported('unreachable', elapsedMs);
+      const clusterIds = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
+      clusterIds.entries.push(entry);
+      clusterIds.transitions.push(transition);
+      byConnection.set(entry.connection.id, clusterIds);
     }
     for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
   }
 
   /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
-  #notify(transition: TransitionName, about: Omit<NotificationContent, 'nowMs'>, covered: readonly DueTransition[] = []): void {
-    const subject = { ...about, nowMs: this.#options.clock.now() };
+  #notify(transition: TransitionName, content: Omit<NotificationContent, 'nowMs'>, covered: readonly DueTransition[] = []): void {
+    const subject = { ...content, nowMs: this.#options.clock.now() };
     const { model, entries, transitions } = subject;
-    const isAsReported = ({ alarm, cell }: DueTransition): boolean =>
-      transition === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
+    const stillApplies = ({ alarm, state }: DueTransition): boolean =>
+      transition === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : state.isActive;
     this.#options.notify({
       kind: transitionRule(transition).kind,
       transition,
       text: notificationText(transition, subject),
       buttons: notificationButtons(subject),
-      holds: () =>
-        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
-        [...transitions, ...covered].some(isAsReported),
+      isRelevant: () =>
+        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isPageVisible(id)) &&
+        [...transitions, ...covered].some(stillApplies),
     });
   }
 }

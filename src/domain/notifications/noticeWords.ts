@@ -5,7 +5,7 @@ import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
-import { taskAt } from '../model/taskAddress.ts';
+import { taskAddressOf } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
 import type { DueTransition } from './clusterEdges.ts';
 import type { TransitionName, NotificationButton } from './noticeKinds.ts';
@@ -25,26 +25,26 @@ const maxNames = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
 export function notificationText(transition: TransitionName, subject: NotificationContent): string {
-  return linkFree(sentencesOf(transition, subject)).trimEnd();
+  return withoutLinks(buildText(transition, subject)).trimEnd();
 }
 
-function sentencesOf(transition: TransitionName, subject: NotificationContent): string {
+function buildText(transition: TransitionName, subject: NotificationContent): string {
   const { model, entries, transitions, nowMs } = subject;
   const cluster = listText(entries.map((entry) => clusterDisplayName(model, entry)));
   const [first, ...rest] = transitions;
   if (first === undefined) return cluster;
   const { alarm } = first;
-  const { meaning, nextStep } = alarm;
-  const subjects = listText(transitions.flatMap((one) => one.alarm.subject ?? []));
-  if (transition === 'quorumRegained') return regainedText(cluster, subject, first);
+  const { explanation: meaning, nextStep } = alarm;
+  const subjects = listText(transitions.flatMap((item) => item.alarm.subject ?? []));
+  if (transition === 'quorumRegained') return quorumRegainedText(cluster, subject, first);
   if (transition === 'nodeFenced')
-    return messages.recoveryFinished({ cluster, nodes: subjects, details: meaningOf(transitions) });
+    return messages.recoveryFinished({ cluster, nodes: subjects, details: joinExplanations(transitions) });
   if (transition === 'disarmedLong') {
     const headline =
       alarm.sinceMs === null ? staticHeadline(alarm) : headlineWithAge(alarm, formatAge(nowMs - alarm.sinceMs));
     return messages.reminder({ cluster, headline, nextStep });
   }
-  const guests = transitions.flatMap((one) => one.alarm.guests.filter(({ id }) => id === one.subject));
+  const guests = transitions.flatMap((item) => item.alarm.guests.filter(({ id }) => id === item.subject));
   if (guests.length > 0 || rest.length === 0) {
     const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : staticHeadline(alarm);
     return messages.alarm({ cluster, headline, details: `${meaning} ${nextStep}` });
@@ -53,19 +53,19 @@ function sentencesOf(transition: TransitionName, subject: NotificationContent): 
   if (alarm.kind !== 'nodeLost' && alarm.subject !== null)
     return messages.alarm({
       cluster,
-      headline: listText(transitions.map((one) => listItem(one.alarm))),
+      headline: listText(transitions.map((item) => listItem(item.alarm))),
       details: nextStep,
     });
-  const count = alarm.kind !== 'nodeLost' ? 0 : transitions.reduce((sum, one) => sum + one.alarm.guests.length, 0);
+  const count = alarm.kind !== 'nodeLost' ? 0 : transitions.reduce((sum, item) => sum + item.alarm.guests.length, 0);
   const headline = staticHeadline({
     ...alarm,
     subject: subjects === '' ? null : subjects,
-    cost: count === 0 ? null : alarmMessages.guestsDown({ count }),
+    impact: count === 0 ? null : alarmMessages.guestsDown({ count }),
   });
-  return messages.alarm({ cluster, headline, details: `${meaningOf(transitions)} ${nextStep}` });
+  return messages.alarm({ cluster, headline, details: `${joinExplanations(transitions)} ${nextStep}` });
 }
 
-function guestsHeadline(guests: readonly AlarmGuest[], { what: condition }: Alarm): string {
+function guestsHeadline(guests: readonly AlarmGuest[], { condition }: Alarm): string {
   const names = listText(guests.map(({ label }) => label));
   return guests.length === 1
     ? alarmMessages.withSubject({ subject: names, condition })
@@ -74,29 +74,29 @@ function guestsHeadline(guests: readonly AlarmGuest[], { what: condition }: Alar
 
 /** Formats a headline for a comma-separated list, with the impact in parentheses. */
 function listItem(alarm: Alarm): string {
-  const headline = staticHeadline({ ...alarm, cost: null });
-  return alarm.cost === null ? headline : messages.withImpact({ headline, impact: alarm.cost });
+  const headline = staticHeadline({ ...alarm, impact: null });
+  return alarm.impact === null ? headline : messages.withImpact({ headline, impact: alarm.impact });
 }
 
 /** Joins the distinct explanations of several alarms. If any of them affect guests, the others are omitted. */
-function meaningOf(transitions: readonly DueTransition[]): string {
-  const costly = transitions.filter(({ alarm }) => alarm.guests.length > 0);
-  const reported = (costly.length === 0 ? transitions : costly).slice(0, maxNames);
-  return [...new Set(reported.map(({ alarm }) => alarm.meaning))].join(' ');
+function joinExplanations(transitions: readonly DueTransition[]): string {
+  const affectingGuests = transitions.filter(({ alarm }) => alarm.guests.length > 0);
+  const reported = (affectingGuests.length === 0 ? transitions : affectingGuests).slice(0, maxNames);
+  return [...new Set(reported.map(({ alarm }) => alarm.explanation))].join(' ');
 }
 
-function regainedText(cluster: string, { entries }: NotificationContent, { cell }: DueTransition): string {
+function quorumRegainedText(cluster: string, { entries }: NotificationContent, { state }: DueTransition): string {
   const { votes = null, expectedVotes: expected = null, margin = null } = entries[0]?.record.quorum ?? {};
   const regained =
     votes === null || expected === null
       ? messages.quorumRegained({ cluster })
       : messages.quorumRegainedWithVotes({ cluster, votes, expected, margin: marginText(margin) });
-  if (cell.previousMs === null) return regained;
-  return `${regained} ${messages.quorumOutageDuration({ duration: formatDuration(cell.previousMs) })}`;
+  if (state.previousMs === null) return regained;
+  return `${regained} ${messages.quorumOutageDuration({ duration: formatDuration(state.previousMs) })}`;
 }
 
 /** Replaces square brackets, so that a name cannot form a "[text](target)" link in a VS Code notification. */
-export function linkFree(text: string): string {
+export function withoutLinks(text: string): string {
   return text.replaceAll('[', '(').replaceAll(']', ')');
 }
 
@@ -123,15 +123,15 @@ export function notificationButtons({ model, entries, transitions }: Notificatio
       { label: alarmMessages.openGuest(), command: 'proxbox.guest.open', argument: first.subject },
       ...status,
     ];
-  const help = first.alarm.actions.flatMap(({ label, action }) => buttonOf(label, action));
-  return rest.length === 0 || first.transition === 'unreachable' ? [...status, ...help.slice(0, 1)] : status;
+  const actions = first.alarm.actions.flatMap(({ label, action }) => buttonOf(label, action));
+  return rest.length === 0 || first.transition === 'unreachable' ? [...status, ...actions.slice(0, 1)] : status;
 }
 
 function buttonOf(label: string, action: PageAction): NotificationButton[] {
   if (action.kind === 'whatIf') return [{ label, command: 'proxbox.cluster.whatIf', argument: action.id }];
   if (action.kind === 'open' && action.id.startsWith('storage:'))
     return [{ label, command: 'proxbox.cluster.capacity', argument: action.id }];
-  const task = action.kind === 'taskLog' ? taskAt(action.id, action.upid) : null;
+  const task = action.kind === 'taskLog' ? taskAddressOf(action.id, action.upid) : null;
   if (task !== null) return [{ label, command: 'proxbox.intent.openTaskLog', argument: task }];
   if (action.kind === 'connection' && action.verb === 'test')
     return [{ label, command: 'proxbox.connection.test', argument: action.connectionId }];

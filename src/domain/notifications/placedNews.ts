@@ -6,11 +6,11 @@ import { nameText } from '../text/labels.ts';
 
 /** Prefixes the headline of an alarm with the name of its cluster or connection. */
 export function headlineWithCluster(model: FleetModel, alarm: Alarm, headline: string): string {
-  return alarmMessages.withCluster({ cluster: placeName(model, alarm), headline });
+  return alarmMessages.withCluster({ cluster: alarmSourceName(model, alarm), headline });
 }
 
 /** Returns the name of an alarm's cluster, or of its connection if that has not reported any cluster. */
-export function placeName(model: FleetModel, { clusterId, connectionId }: Alarm): string {
+export function alarmSourceName(model: FleetModel, { clusterId, connectionId }: Alarm): string {
   const entry = clusterId === null ? undefined : model.clusterEntry(clusterId);
   return entry === undefined
     ? nameText(model.connection(connectionId)?.name ?? '')

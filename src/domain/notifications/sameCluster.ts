@@ -5,9 +5,9 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
  * Whether two connections report the same cluster, so that its events are reported only once. It compares
  * certificates and guests, because sites cloned from one image share names and addresses.
  */
-export function isSameCluster(model: FleetModel, oneId: string, otherId: string): boolean {
-  if (oneId === otherId) return true;
-  const fingerprints = [oneId, otherId].flatMap((id) => {
+export function isSameCluster(model: FleetModel, firstId: string, secondId: string): boolean {
+  if (firstId === secondId) return true;
+  const fingerprints = [firstId, secondId].flatMap((id) => {
     const cluster = model.cluster(id);
     if (cluster === undefined) return [];
     const { node, guest } = model.index(id).ids;
@@ -17,6 +17,6 @@ export function isSameCluster(model: FleetModel, oneId: string, otherId: string)
       [...guest].flatMap((each) => model.guest(each) ?? []),
     );
   });
-  const [one, other] = fingerprints;
-  return one !== undefined && other !== undefined && looksLikeOne(one, other);
+  const [first, second] = fingerprints;
+  return first !== undefined && second !== undefined && looksLikeOne(first, second);
 }

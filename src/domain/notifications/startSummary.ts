@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { Notification, NotificationSettings } from './noticeKinds.ts';
-import { linkFree } from './noticeWords.ts';
+import { withoutLinks } from './noticeWords.ts';
 import { notificationMessages } from './notificationMessages.ts';
 import { headlineWithCluster } from './placedNews.ts';
 
@@ -11,11 +11,11 @@ import { headlineWithCluster } from './placedNews.ts';
 const startupDelayMs = 10_000;
 const maxNames = 3;
 
-export interface StartSummaryOptions {
+export interface StartupSummaryOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
-  readonly settings: Pick<NotificationSettings, 'isOn'>;
-  readonly isWatched: (clusterId: string) => boolean;
+  readonly settings: Pick<NotificationSettings, 'isEnabled'>;
+  readonly isPageVisible: (clusterId: string) => boolean;
   readonly notify: (notification: Notification) => void;
 }
 
@@ -23,23 +23,23 @@ export interface StartSummaryOptions {
  * Shows one notification at startup for all clusters that already have an unacknowledged critical alarm, because
  * those alarms cause no transition.
  */
-export function scheduleStartupSummary({ model, clock, settings, isWatched, notify }: StartSummaryOptions): Disposable {
+export function scheduleStartupSummary({ model, clock, settings, isPageVisible, notify }: StartupSummaryOptions): Disposable {
   return clock.setTimeout(() => {
-    if (!settings.isOn('start')) return;
+    if (!settings.isEnabled('start')) return;
     const alarms = model.alarms
       .all()
       .filter(
         ({ tone, clusterId, acknowledged }) => tone === 'fail' && clusterId !== null && acknowledged === null,
       );
-    const loudest = new Map([...alarms].reverse().map((alarm) => [alarm.clusterId ?? '', alarm]));
+    const worstByCluster = new Map([...alarms].reverse().map((alarm) => [alarm.clusterId ?? '', alarm]));
     const failing = alarms.filter(
-      (alarm) => loudest.get(alarm.clusterId ?? '') === alarm && !isWatched(alarm.clusterId ?? ''),
+      (alarm) => worstByCluster.get(alarm.clusterId ?? '') === alarm && !isPageVisible(alarm.clusterId ?? ''),
     );
     const [worst] = failing;
     if (worst === undefined || worst.clusterId === null) return;
     const named = failing
       .slice(0, maxNames)
-      .map((alarm) => linkFree(headlineWithCluster(model, alarm, staticHeadline(alarm))));
+      .map((alarm) => withoutLinks(headlineWithCluster(model, alarm, staticHeadline(alarm))));
     const more = failing.length - named.length;
     const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
       '; ',
@@ -55,7 +55,7 @@ export function scheduleStartupSummary({ model, clock, settings, isWatched, noti
           argument: worst.clusterId,
         },
       ],
-      holds: () => {
+      isRelevant: () => {
         const reported = new Set(failing.map(({ id }) => id));
         return model.alarms.all().some(({ id, acknowledged }) => reported.has(id) && acknowledged === null);
       },

@@ -4,19 +4,19 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isManagerRead } from '../../ha/prediction/drainProgress.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
-import { SeenRecords } from '../fleet/seenRecords.ts';
-import { tieFields } from './relevantFields.ts';
+import { RecordChangeDetector } from '../fleet/seenRecords.ts';
+import { localResourceFields } from './relevantFields.ts';
 
 /** Returns the fields of a guest that determine where it can run. Its load changes constantly and has no effect. */
-export function decidingFields(guest: Guest): unknown[] {
+export function guestPlacementFields(guest: Guest): unknown[] {
   const { node, status, haManaged, maxCpu, maxMemoryBytes } = guest;
-  return [node, status, haManaged, maxCpu, maxMemoryBytes, tieFields(guest)];
+  return [node, status, haManaged, maxCpu, maxMemoryBytes, localResourceFields(guest)];
 }
 
 function nodeFields(node: ClusterNode): unknown[] {
   const { name, online, haState, lrm, votes, maxCpu, maxMemoryBytes, storages } = node;
-  const places = storages?.map((storage) => [storage.name, storage.shared, storage.available]);
-  return [name, online, haState, lrm?.state, votes, maxCpu, maxMemoryBytes, places];
+  const storageFields = storages?.map((storage) => [storage.name, storage.shared, storage.available]);
+  return [name, online, haState, lrm?.state, votes, maxCpu, maxMemoryBytes, storageFields];
 }
 
 function clusterFields(cluster: Cluster): unknown[] {
@@ -35,14 +35,14 @@ function clusterFields(cluster: Cluster): unknown[] {
 
 /** Returns the fields of a record that predictions depend on. */
 function fieldsOf(record: FleetRecord): unknown {
-  if ('haManaged' in record) return decidingFields(record);
+  if ('haManaged' in record) return guestPlacementFields(record);
   if ('online' in record) return nodeFields(record);
   if ('quorum' in record) return clusterFields(record);
   // A node's record lists its storages, and their usage has no effect.
   return 'usedRatio' in record ? null : { ...record, rawStatus: null, stateSinceMs: null };
 }
 
-function isAlike(before: number | null, now: number | null): boolean {
+function isSimilar(before: number | null, now: number | null): boolean {
   return before === null || now === null ? before === now : Math.abs(now - before) < memoryStep;
 }
 
@@ -52,7 +52,7 @@ function isAlike(before: number | null, now: number | null): boolean {
  */
 const memoryStep = 0.05;
 
-function memoryShareOf(node: ClusterNode | undefined): number | null {
+function memoryRatioOf(node: ClusterNode | undefined): number | null {
   const { memoryBytes = null, maxMemoryBytes = null } = node ?? {};
   return memoryBytes === null || maxMemoryBytes === null || maxMemoryBytes <= 0
     ? null
@@ -60,35 +60,35 @@ function memoryShareOf(node: ClusterNode | undefined): number | null {
 }
 
 /** Detects the changes that affect predictions, ignoring those that come with every poll, such as load and timestamps. */
-export class DecidingRecords {
+export class PredictionChangeDetector {
   readonly #model: FleetModel;
-  readonly #records: SeenRecords;
+  readonly #records: RecordChangeDetector;
   /** The memory usage of each node (0 to 1) at its last relevant change. */
-  readonly #memoryShares = new Map<string, number | null>();
+  readonly #memoryRatios = new Map<string, number | null>();
 
   constructor(model: FleetModel) {
     this.#model = model;
-    this.#records = new SeenRecords(model, fieldsOf);
+    this.#records = new RecordChangeDetector(model, fieldsOf);
   }
 
   /** Starts tracking a cluster, so that later changes can be detected. */
-  note(clusterId: string): void {
-    this.#records.note(clusterId);
+  track(clusterId: string): void {
+    this.#records.track(clusterId);
     for (const id of this.#model.index(clusterId).ids.node)
-      this.#memoryShares.set(id, memoryShareOf(this.#model.node(id)));
+      this.#memoryRatios.set(id, memoryRatioOf(this.#model.node(id)));
   }
 
   /** Returns the clusters with a change that affects predictions. */
-  touched(change: ModelChange): Set<string> {
-    const clusters = this.#records.touched(change);
-    for (const id of change.removed) this.#memoryShares.delete(id);
+  changedClusters(change: ModelChange): Set<string> {
+    const clusters = this.#records.changedClusters(change);
+    for (const id of change.removed) this.#memoryRatios.delete(id);
     for (const id of change.changed) {
-      const before = this.#memoryShares.get(id);
+      const before = this.#memoryRatios.get(id);
       if (before === undefined) continue;
       const clusterId = this.#model.clusterIdOf(id);
-      const share = memoryShareOf(this.#model.node(id));
-      if (clusterId === undefined || (isAlike(before, share) && !clusters.has(clusterId))) continue;
-      this.#memoryShares.set(id, share);
+      const ratio = memoryRatioOf(this.#model.node(id));
+      if (clusterId === undefined || (isSimilar(before, ratio) && !clusters.has(clusterId))) continue;
+      this.#memoryRatios.set(id, ratio);
       clusters.add(clusterId);
     }
     return clusters;

@@ -7,33 +7,33 @@ import { findFindings } from '../../ha/checks/findFindings.ts';
 import type { FindingsInput } from '../../ha/checks/finding.ts';
 import { disarmedDueMs } from '../../ha/checks/stack.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
-import { SeenRecords } from '../fleet/seenRecords.ts';
+import { RecordChangeDetector } from '../fleet/seenRecords.ts';
 import { clusterSnapshotOf } from './pictureOf.ts';
 import { relevantFields } from './relevantFields.ts';
 
 /** How long changes are collected before a cluster is checked. */
-const settleMs = 2_000;
+const debounceMs = 2_000;
 
 /** The state of a cluster that is kept between checks. */
-interface Memory {
+interface CheckState {
   /** The signature of the cluster in its steady state, and since when it has been unchanged (local clock). */
-  rest: { readonly signature: string; readonly sinceMs: number } | null;
-  due: Disposable | null;
+  steadyState: { readonly signature: string; readonly sinceMs: number } | null;
+  pendingCheck: Disposable | null;
   /** The timer for the next check that is due because of time alone. */
-  again: Disposable | null;
-  seenAs: ReturnType<FleetModel['lastKnown']>;
+  timedCheck: Disposable | null;
+  lastKnown: ReturnType<FleetModel['lastKnown']>;
 }
 
 /**
  * Runs the HA configuration checks for every cluster, shortly after a relevant change and whenever a time limit
  * expires.
  */
-export class FindingsWatch implements Disposable {
+export class FindingsMonitor implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
   readonly #disarmedLimitMs: () => number;
-  readonly #memories = new Map<string, Memory>();
-  readonly #records: SeenRecords;
+  readonly #states = new Map<string, CheckState>();
+  readonly #records: RecordChangeDetector;
   readonly #checked = new Emitter<string>();
   readonly #subscription: Disposable;
 
@@ -45,93 +45,93 @@ export class FindingsWatch implements Disposable {
     this.#model = model;
     this.#clock = clock;
     this.#disarmedLimitMs = disarmedLimitMs;
-    this.#records = new SeenRecords(model, relevantFields);
-    this.#subscription = model.onDidChange((change) => this.#take(change));
+    this.#records = new RecordChangeDetector(model, relevantFields);
+    this.#subscription = model.onDidChange((change) => this.#handleChange(change));
     this.checkAll();
   }
 
   /** Checks all clusters again, for example after a setting has changed. */
   checkAll(): void {
-    for (const { id } of this.#model.clusters()) this.#settle(id, settleMs);
+    for (const { id } of this.#model.clusters()) this.#schedule(id, debounceMs);
   }
 
   dispose(): void {
     this.#subscription.dispose();
-    for (const clusterId of [...this.#memories.keys()]) this.#forget(clusterId);
+    for (const clusterId of [...this.#states.keys()]) this.#remove(clusterId);
     this.#checked.dispose();
   }
 
-  #take(change: ModelChange): void {
-    const clusters = this.#records.touched(change);
+  #handleChange(change: ModelChange): void {
+    const clusters = this.#records.changedClusters(change);
     // A cluster whose data has become stale or current is checked immediately.
     for (const { id } of this.#model.clusters())
-      if (this.#memories.has(id) && this.#memories.get(id)?.seenAs !== this.#model.lastKnown(id))
-        this.#settle(id, 0);
-    for (const id of clusters) this.#settle(id, settleMs);
+      if (this.#states.has(id) && this.#states.get(id)?.lastKnown !== this.#model.lastKnown(id))
+        this.#schedule(id, 0);
+    for (const id of clusters) this.#schedule(id, debounceMs);
   }
 
-  #settle(clusterId: string, delayMs: number): void {
+  #schedule(clusterId: string, delayMs: number): void {
     if (this.#model.clusterEntry(clusterId) === undefined) {
-      this.#forget(clusterId);
+      this.#remove(clusterId);
       return;
     }
-    const memory = this.#memories.get(clusterId) ?? {
-      rest: null,
-      due: null,
-      again: null,
-      seenAs: null,
+    const state = this.#states.get(clusterId) ?? {
+      steadyState: null,
+      pendingCheck: null,
+      timedCheck: null,
+      lastKnown: null,
     };
-    this.#memories.set(clusterId, memory);
-    if (memory.due !== null && delayMs > 0) return;
-    memory.due?.dispose();
+    this.#states.set(clusterId, state);
+    if (state.pendingCheck !== null && delayMs > 0) return;
+    state.pendingCheck?.dispose();
     const check = (): void => {
-      memory.due = null;
-      this.#check(clusterId, memory);
+      state.pendingCheck = null;
+      this.#check(clusterId, state);
     };
-    memory.due = this.#model.background.after(delayMs, check, delayMs === 0);
+    state.pendingCheck = this.#model.background.schedule(delayMs, check, delayMs === 0);
   }
 
-  #check(clusterId: string, memory: Memory): void {
+  #check(clusterId: string, state: CheckState): void {
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
     const entry = this.#model.clusterEntry(clusterId);
     if (snapshot === null || entry === undefined) {
-      this.#forget(clusterId);
+      this.#remove(clusterId);
       return;
     }
-    this.#records.note(clusterId);
+    this.#records.track(clusterId);
     const notCurrent = this.#model.lastKnown(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
     const signature = notCurrent === null ? restSignature(snapshot) : null;
-    if (signature !== memory.rest?.signature)
-      memory.rest = signature === null ? null : { signature, sinceMs: nowMs };
-    memory.seenAs = notCurrent;
+    if (signature !== state.steadyState?.signature)
+      state.steadyState = signature === null ? null : { signature, sinceMs: nowMs };
+    state.lastKnown = notCurrent;
     const input: FindingsInput = {
       snapshot,
       notCurrent,
       nowMs: nowMs - offsetMs,
-      atRestSinceMs: memory.rest === null ? null : memory.rest.sinceMs - offsetMs,
+      atRestSinceMs: state.steadyState === null ? null : state.steadyState.sinceMs - offsetMs,
       disarmedLimitMs: this.#disarmedLimitMs(),
     };
     this.#model.setFindings(clusterId, findFindings(input));
-    this.#scheduleTimedCheck(clusterId, memory, input);
+    this.#scheduleTimedCheck(clusterId, state, input);
     this.#checked.fire(clusterId);
   }
 
-  #scheduleTimedCheck(clusterId: string, memory: Memory, input: FindingsInput): void {
-    memory.again?.dispose();
-    memory.again = null;
-    const restedMs = input.atRestSinceMs === null ? null : input.atRestSinceMs + restNeededMs;
-    const due = [disarmedDueMs(input), restedMs].filter((atMs) => atMs !== null && atMs > input.nowMs);
-    const [first] = due.filter((atMs) => atMs !== null).sort((a, b) => a - b);
+  #scheduleTimedCheck(clusterId: string, state: CheckState, input: FindingsInput): void {
+    state.timedCheck?.dispose();
+    state.timedCheck = null;
+    const steadyAtMs = input.atRestSinceMs === null ? null : input.atRestSinceMs + restNeededMs;
+    const pendingCheck = [disarmedDueMs(input), steadyAtMs].filter((atMs) => atMs !== null && atMs > input.nowMs);
+    const [first] = pendingCheck.filter((atMs) => atMs !== null).sort((a, b) => a - b);
     if (first === undefined) return;
-    memory.again = this.#model.background.after(first - input.nowMs, () => this.#check(clusterId, memory));
+    state.timedCheck = this.#model.background.schedule(first - input.nowMs, () => this.#check(clusterId, state));
   }
 
-  #forget(clusterId: string): void {
-    const memory = this.#memories.get(clusterId);
-    memory?.due?.dispose();
-    memory?.again?.dispose();
-    this.#memories.delete(clusterId);
+  #remove(clusterId: string): void {
+    const state = this.#states.get(clusterId);
+    state?.pendingCheck?.dispose();
+    state?.timedCheck?.dispose();
+    this.#states.delete(clusterId);
   }
 }

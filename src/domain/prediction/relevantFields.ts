@@ -9,7 +9,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 export function relevantFields(record: FleetRecord): unknown {
   if ('haManaged' in record) {
     const { kind, name, node, status, haManaged, template } = record;
-    return [kind, name, node, status, haManaged, template, tieFields(record)];
+    return [kind, name, node, status, haManaged, template, localResourceFields(record)];
   }
   if ('online' in record) return [record.name, record.online, record.haState];
   if ('sid' in record) return { ...record, rawStatus: null, crmState: null, stateSinceMs: null };
@@ -18,7 +18,7 @@ export function relevantFields(record: FleetRecord): unknown {
 }
 
 /** Returns the local resources of a guest without the time at which they were loaded. */
-export function tieFields({ ties }: Pick<Guest, 'ties'>): unknown {
+export function localResourceFields({ ties }: Pick<Guest, 'ties'>): unknown {
   return ties === null ? null : { ...ties, readAtMs: null };
 }
 

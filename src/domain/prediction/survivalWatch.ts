@@ -6,25 +6,25 @@ import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/lossFates.ts';
-import { nodesToLose, evaluateFailureTolerance } from '../states/survival.ts';
-import { DecidingRecords } from './decidingRecords.ts';
+import { nodesToSimulate, evaluateFailureTolerance } from '../states/survival.ts';
+import { PredictionChangeDetector } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
 import { clusterSnapshotOf } from './pictureOf.ts';
 
 /** How long changes are collected before a cluster is evaluated, so that a burst causes one evaluation. */
-const settleMs = 2_000;
+const debounceMs = 2_000;
 /**
  * After a result other than "tolerated", the next evaluation waits this many times as long as the last one took,
  * because changes arrive constantly while thousands of guests are first loaded. A positive result is rechecked
  * without this backoff.
  */
-const restPerWork = 5;
+const backoffFactor = 5;
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
-function predictRecovery(snapshot: ClusterSnapshot, lost: readonly string[]): RecoveryPrediction | null {
-  if (lost.length === 0) return null;
-  const outcomes = whatIf(snapshot, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
-  return { lost, outcomes: new Map(outcomes.map((one) => [one.sid, one])) };
+function predictRecovery(snapshot: ClusterSnapshot, offlineNodes: readonly string[]): RecoveryPrediction | null {
+  if (offlineNodes.length === 0) return null;
+  const outcomes = whatIf(snapshot, offlineNodes).resources.filter(({ from }) => from !== null && offlineNodes.includes(from));
+  return { offlineNodes, outcomes: new Map(outcomes.map((outcome) => [outcome.sid, outcome])) };
 }
 
 /**
@@ -39,18 +39,18 @@ export class PredictionMonitor implements Disposable {
   /** Clusters that changed during their evaluation. */
   readonly #outdated = new Set<string>();
   /** The delay before the next evaluation of each cluster, in milliseconds. */
-  readonly #rests = new Map<string, number>();
-  readonly #records: DecidingRecords;
+  readonly #delays = new Map<string, number>();
+  readonly #records: PredictionChangeDetector;
   readonly #subscription: Disposable;
 
   constructor(model: FleetModel, clock: Clock) {
     this.#model = model;
     this.#clock = clock;
-    this.#records = new DecidingRecords(model);
+    this.#records = new PredictionChangeDetector(model);
     this.#subscription = model.onDidChange((change) => {
-      for (const id of this.#records.touched(change)) this.#settle(id);
+      for (const id of this.#records.changedClusters(change)) this.#schedule(id);
     });
-    for (const { id } of model.clusters()) this.#settle(id);
+    for (const { id } of model.clusters()) this.#schedule(id);
   }
 
   dispose(): void {
@@ -59,18 +59,18 @@ export class PredictionMonitor implements Disposable {
     this.#steps.clear();
   }
 
-  #settle(clusterId: string): void {
+  #schedule(clusterId: string): void {
     const isUrgent =
-      this.#model.lostNodes(clusterId).length > 0 && this.#model.recoveryPrediction(clusterId) === undefined;
+      this.#model.offlineNodes(clusterId).length > 0 && this.#model.recoveryPrediction(clusterId) === undefined;
     if (isUrgent) {
       this.#steps.get(clusterId)?.dispose();
-      this.#next(clusterId, 0, () => this.#evaluate(clusterId), true);
+      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), true);
     } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
-    else this.#next(clusterId, this.#rests.get(clusterId) ?? settleMs, () => this.#evaluate(clusterId));
+    else this.#enqueue(clusterId, this.#delays.get(clusterId) ?? debounceMs, () => this.#evaluate(clusterId));
   }
 
-  #next(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
-    this.#steps.set(clusterId, this.#model.background.after(delayMs, step, isUrgent));
+  #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
+    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, step, isUrgent));
   }
 
   #evaluate(clusterId: string): void {
@@ -81,10 +81,10 @@ export class PredictionMonitor implements Disposable {
       this.#steps.delete(clusterId);
       return;
     }
-    this.#records.note(clusterId);
+    this.#records.track(clusterId);
     this.#model.setDrains(clusterId, drainsOf(snapshot));
-    this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, this.#model.lostNodes(clusterId)));
-    if (snapshot.cluster.mode === 'cluster') this.#foresee(clusterId, snapshot);
+    this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, this.#model.offlineNodes(clusterId)));
+    if (snapshot.cluster.mode === 'cluster') this.#simulateFailures(clusterId, snapshot);
     else this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
   }
 
@@ -92,32 +92,32 @@ export class PredictionMonitor implements Disposable {
    * Simulates one node per task, all on the same snapshot, so that no node is skipped if the membership changes
    * meanwhile.
    */
-  #foresee(clusterId: string, snapshot: ClusterSnapshot): void {
-    const nodes = nodesToLose(snapshot);
-    const foreseen: WhatIf[] = [];
+  #simulateFailures(clusterId: string, snapshot: ClusterSnapshot): void {
+    const nodes = nodesToSimulate(snapshot);
+    const predictions: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
     let predict: ReturnType<typeof foreseeLosses> | null = null;
     const step = (): void => {
-      const node = nodes[foreseen.length];
+      const node = nodes[predictions.length];
       if (node === undefined) {
-        const state = evaluateFailureTolerance(foreseen, unreportedInputs(snapshot));
-        const restMs = state.tone === 'ok' ? 0 : restPerWork * (this.#clock.monotonicMs() - startedMs);
-        this.#rests.set(clusterId, Math.max(settleMs, restMs));
+        const state = evaluateFailureTolerance(predictions, unreportedInputs(snapshot));
+        const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
+        this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
         this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
         return;
       }
       // Preparing a large snapshot takes a task of its own.
       if (predict === null) predict = foreseeLosses(snapshot);
-      else foreseen.push(predict([node]));
-      this.#next(clusterId, 0, step);
+      else predictions.push(predict([node]));
+      this.#enqueue(clusterId, 0, step);
     };
-    this.#next(clusterId, 0, step);
+    this.#enqueue(clusterId, 0, step);
   }
 
   #finish(clusterId: string, publish: () => void): void {
     this.#steps.delete(clusterId);
     const isOutdated = this.#outdated.delete(clusterId);
     publish();
-    if (isOutdated) this.#settle(clusterId);
+    if (isOutdated) this.#schedule(clusterId);
   }
 }

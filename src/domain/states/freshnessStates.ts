@@ -12,7 +12,7 @@ import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
 /** The properties of a connection that determine how fresh a cluster's data is. */
-export interface ConnectionView {
+export interface ConnectionStatus {
   readonly state: ConnectionState;
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
@@ -29,22 +29,22 @@ const lateLimitMs = 60_000;
  * or four intervals. It is stale after that, after two consecutive failures, or as soon as the cluster rejects a
  * request.
  */
-export function dataAge(cluster: Cluster, connection: ConnectionView, nowMs: number): DataAge {
+export function dataAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const readAtMs = lastReadMs(cluster, connection);
   if (readAtMs === null) return 'never';
   if (clusterRejection(cluster) !== null) return 'stale';
   if (cluster.freshness.consecutiveFailures >= 2) return 'stale';
-  return ageOf(readAtMs, cluster, connection, nowMs);
+  return classifyAge(readAtMs, cluster, connection, nowMs);
 }
 
 /**
  * Classifies data loaded at `readAtMs` (local clock) by its age alone. A time in the future means that a clock was
  * changed, so the age is unknown and the data counts as stale.
  */
-export function ageOf(
+export function classifyAge(
   readAtMs: number,
   cluster: Cluster,
-  connection: ConnectionView,
+  connection: ConnectionStatus,
   nowMs: number,
 ): Exclude<DataAge, 'never'> {
   const ageMs = nowMs - readAtMs;
@@ -55,7 +55,7 @@ export function ageOf(
 }
 
 /** Returns when the cluster was last loaded, on the local clock. */
-export function lastReadMs(cluster: Cluster, connection: ConnectionView): number | null {
+export function lastReadMs(cluster: Cluster, connection: ConnectionStatus): number | null {
   const { lastSuccessMs } = cluster.freshness;
   return lastSuccessMs === null ? null : lastSuccessMs + connection.clockOffsetMs;
 }
@@ -66,7 +66,7 @@ function pollIntervalMs(cluster: Cluster, state: ConnectionState): number {
 }
 
 /** Returns the freshness of a cluster's data, or the failure that prevents updates. */
-export function freshnessState(cluster: Cluster, connection: ConnectionView, nowMs: number): StateView {
+export function freshnessState(cluster: Cluster, connection: ConnectionStatus, nowMs: number): StateView {
   const { state } = connection;
   if ((state.kind === 'waiting' || state.kind === 'halted') && isRejection(state.error.code))
     return connectionStateView(state, nowMs);

@@ -6,18 +6,18 @@ import { guestStateMessages } from './guestStateMessages.ts';
 import { rollUpCategory } from './rollUpCategory.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
-import { lastSeenState, notReportedState, stateView, unlistedState } from './states.ts';
+import { lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
 
 /** The inputs for a guest's state that its own record does not contain. */
-export interface GuestFacts {
+export interface GuestContext {
   /** Whether its node is offline. Proxmox keeps reporting the last status for several minutes after that. */
-  readonly nodeLost: boolean;
+  readonly isNodeOffline: boolean;
   /** The reason why a stopped guest should be running, if there is one. */
-  readonly shouldRun?: keyof typeof offStates | null;
+  readonly stopReason?: keyof typeof unexpectedStopStates | null;
 }
 
 /** States of guests that are stopped although no user or task stopped them. */
-export const offStates = {
+export const unexpectedStopStates = {
   wentOff: stateView(
     guestStateMessages.stoppedUnexpectedly,
     'fail',
@@ -48,11 +48,11 @@ const stopped = stateView(
   guestStateMessages.stoppedExplanation(),
 );
 
-type Run = Pick<Guest, 'status' | 'template'> & Partial<Pick<Guest, 'kind'>>;
+type GuestRunFields = Pick<Guest, 'status' | 'template'> & Partial<Pick<Guest, 'kind'>>;
 
 /** Returns the run state of a guest. Containers have different icons than VMs. */
-export function guestState(guest: Run, facts: GuestFacts): StateView {
-  const state = runState(guest, facts);
+export function guestState(guest: GuestRunFields, context: GuestContext): StateView {
+  const state = runState(guest, context);
   const icon = guest.kind === 'lxc' ? containerIcons[state.icon] : undefined;
   return icon === undefined ? state : { ...state, icon };
 }
@@ -62,7 +62,7 @@ const containerIcons: Readonly<Record<string, string>> = {
   'vm-outline': 'symbol-method',
 };
 
-function runState(guest: Run, facts: GuestFacts): StateView {
+function runState(guest: GuestRunFields, context: GuestContext): StateView {
   if (guest.template)
     return stateView(guestStateMessages.template, 'off', 'file', guestStateMessages.templateExplanation());
   const { status } = guest;
@@ -75,16 +75,16 @@ function runState(guest: Run, facts: GuestFacts): StateView {
       stateMessages.nodeOfflineExplanation(),
       stateMessages.checkNode(),
     );
-  if (facts.nodeLost) return lastSeenState(reportedState(status, null).label);
-  return reportedState(status, facts.shouldRun);
+  if (context.isNodeOffline) return lastSeenState(reportedState(status, null).label);
+  return reportedState(status, context.stopReason);
 }
 
-function reportedState(status: string, shouldRun: GuestFacts['shouldRun']): StateView {
+function reportedState(status: string, stopReason: GuestContext['stopReason']): StateView {
   switch (status) {
     case 'running':
       return running;
     case 'stopped':
-      return shouldRun == null ? stopped : offStates[shouldRun];
+      return stopReason == null ? stopped : unexpectedStopStates[stopReason];
     case 'paused':
       return stateView(
         guestStateMessages.paused,
@@ -124,7 +124,7 @@ function reportedState(status: string, shouldRun: GuestFacts['shouldRun']): Stat
         guestStateMessages.internalErrorNextStep(),
       );
     default:
-      return unlistedState(status);
+      return unrecognizedState(status);
   }
 }
 
@@ -132,23 +132,23 @@ function reportedState(status: string, shouldRun: GuestFacts['shouldRun']): Stat
  * Returns why a stopped guest should be running, or `null`. Guests managed by HA are covered by their HA state
  * instead.
  */
-export function whyItShouldRun(
+export function unexpectedStopReason(
   { vmid, status, haManaged }: Pick<Guest, 'vmid' | 'status' | 'haManaged'>,
   { unaskedStops, missedStarts }: Pick<Cluster, 'unaskedStops' | 'missedStarts'>,
-): keyof typeof offStates | null {
+): keyof typeof unexpectedStopStates | null {
   if (status !== 'stopped' || haManaged === 'managed') return null;
   if (unaskedStops.some((stop) => stop.vmid === vmid)) return 'wentOff';
   return missedStarts.includes(vmid) ? 'notStarted' : null;
 }
 
-const standstills = ['stopped', 'paused', 'io-error', 'internal-error'] as const;
+const inactiveStatuses = ['stopped', 'paused', 'io-error', 'internal-error'] as const;
 
 /** A status in which a guest is not executing, even though HA may report its resource as started. */
-export type Standstill = (typeof standstills)[number];
+export type InactiveStatus = (typeof inactiveStatuses)[number];
 
 /** Returns the guest's status if it is not executing, and `null` if it is or if the status was not reported. */
-export function standstillOf(guest: Pick<Guest, 'status'> | null | undefined): Standstill | null {
-  return standstills.find((status) => status === guest?.status) ?? null;
+export function inactiveStatusOf(guest: Pick<Guest, 'status'> | null | undefined): InactiveStatus | null {
+  return inactiveStatuses.find((status) => status === guest?.status) ?? null;
 }
 
 /** Returns the state for a guest's lock, or `null` if the guest is not locked. */
@@ -191,7 +191,7 @@ export function haManagedState(guest: Pick<Guest, 'haManaged'>): StateView {
 }
 
 /** Returns the category under which summaries count a guest, or `null` if they do not mention it. */
-export function guestBucket(state: StateView): string | null {
+export function guestCategory(state: StateView): string | null {
   switch (state.tone) {
     case 'fail':
     case 'warn':

@@ -1,29 +1,29 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { guestState, type Standstill } from './guestStates.ts';
+import { guestState, type InactiveStatus } from './guestStates.ts';
 import { haResourceStateMessages } from './haResourceStateMessages.ts';
 import type { ShutdownMode } from './nodeStates.ts';
 import { rollUpCategory } from './rollUpCategory.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
-import { isProblemTone, lastSeenState, notReportedState, stateView, unlistedState } from './states.ts';
+import { isProblemTone, lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
 
 /** The inputs for an HA resource's state that its own record does not contain. */
-export interface ResourceFacts {
+export interface ResourceContext {
   readonly nowMs: number;
   readonly clockOffsetMs: number;
   /** Whether its node is offline. HA keeps reporting the last state until the node is fenced. */
-  readonly nodeLost: boolean;
+  readonly isNodeOffline: boolean;
   /** Set while its node shuts down cleanly or is offline after that. */
   readonly nodeShutdown?: ShutdownMode | null;
   /** The status of its guest, if the guest is not executing. Omitted if the guest list was not loaded. */
-  readonly standstill?: Standstill | null;
+  readonly inactiveStatus?: InactiveStatus | null;
   /** The predicted reason why no node can recover it while its node is offline; `null` or omitted if one can. */
-  readonly whyStuck?: string | null;
+  readonly noNodeReason?: string | null;
 }
 
 /** Proxmox's own guest list is up to 10s old, so a guest that has just started may still be listed as stopped. */
-const startReportedMs = 30_000;
+const startGraceMs = 30_000;
 
 /** States that describe activity on the node itself. All others are decisions of the HA manager. */
 const reportedByNode: ReadonlySet<string> = new Set([
@@ -40,36 +40,36 @@ const reportedByNode: ReadonlySet<string> = new Set([
 const recoveryLimitMs = 3 * 60_000;
 
 /** Returns the state of an HA resource, based on its row in the HA status. */
-export function haResourceState(resource: HaResource, facts: ResourceFacts): StateView {
+export function haResourceState(resource: HaResource, context: ResourceContext): StateView {
   if (resource.state === null) return notReportedState(haResourceStateMessages.statusNotReported());
-  const sinceMs = resource.stateSinceMs === null ? null : resource.stateSinceMs + facts.clockOffsetMs;
-  const reported = stateForName(resource.state, { node: resource.node, sinceMs, nowMs: facts.nowMs });
+  const sinceMs = resource.stateSinceMs === null ? null : resource.stateSinceMs + context.clockOffsetMs;
+  const reported = stateForName(resource.state, { node: resource.node, sinceMs, nowMs: context.nowMs });
   // HA keeps looking for a node for minutes, even if none is eligible.
-  if (facts.whyStuck != null && (resource.state === 'fence' || resource.state === 'recovery'))
-    return noNodeFits(sinceMs, facts.whyStuck);
-  if (facts.nodeShutdown != null && facts.standstill === 'stopped' && isMeantToRun(resource))
-    return stoppedWithNode(facts.nodeShutdown);
-  if (isStartedButOff(resource, facts)) return startedButOff(sinceMs, facts.nowMs);
+  if (context.noNodeReason != null && (resource.state === 'fence' || resource.state === 'recovery'))
+    return noEligibleNodeState(sinceMs, context.noNodeReason);
+  if (context.nodeShutdown != null && context.inactiveStatus === 'stopped' && shouldBeRunning(resource))
+    return stoppedWithNodeState(context.nodeShutdown);
+  if (isStartedButStopped(resource, context)) return startedButStoppedState(sinceMs, context.nowMs);
   // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
-  if (resource.state === 'started' && !facts.nodeLost && facts.standstill != null)
-    return guestState({ status: facts.standstill, template: false }, { nodeLost: false });
-  return facts.nodeLost && reportedByNode.has(resource.state) ? lastSeenState(reported.label) : reported;
+  if (resource.state === 'started' && !context.isNodeOffline && context.inactiveStatus != null)
+    return guestState({ status: context.inactiveStatus, template: false }, { isNodeOffline: false });
+  return context.isNodeOffline && reportedByNode.has(resource.state) ? lastSeenState(reported.label) : reported;
 }
 
 /**
  * Whether HA reports a resource as started although its guest is stopped. This happens when a node reboots faster
  * than it is fenced, or when the node's LRM is not working.
  */
-function isStartedButOff({ state }: HaResource, { nodeLost, standstill }: ResourceFacts): boolean {
-  return state === 'started' && !nodeLost && standstill === 'stopped';
+function isStartedButStopped({ state }: HaResource, { isNodeOffline, inactiveStatus }: ResourceContext): boolean {
+  return state === 'started' && !isNodeOffline && inactiveStatus === 'stopped';
 }
 
 /** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
-export function isMeantToRun(resource: HaResource): boolean {
+export function shouldBeRunning(resource: HaResource): boolean {
   return requestedStateOf(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze');
 }
 
-function stoppedWithNode(mode: ShutdownMode): StateView {
+function stoppedWithNodeState(mode: ShutdownMode): StateView {
   return stateView(
     haResourceStateMessages.stoppedWithNode,
     'warn',
@@ -84,8 +84,8 @@ function stoppedWithNode(mode: ShutdownMode): StateView {
  * Returns the state of a started resource whose guest is stopped. At first this is attributed to a delay of the guest
  * list.
  */
-export function startedButOff(sinceMs: number | null, nowMs: number): StateView {
-  return sinceMs !== null && nowMs - sinceMs <= startReportedMs
+export function startedButStoppedState(sinceMs: number | null, nowMs: number): StateView {
+  return sinceMs !== null && nowMs - sinceMs <= startGraceMs
     ? stateView(
         haResourceStateMessages.justStarted,
         'busy',
@@ -102,21 +102,21 @@ export function startedButOff(sinceMs: number | null, nowMs: number): StateView 
 }
 
 /** Returns the CRM state of a resource without any other input, for detail pages. */
-export function crmState(resource: HaResource, facts: Pick<ResourceFacts, 'nowMs'>): StateView {
+export function crmState(resource: HaResource, context: Pick<ResourceContext, 'nowMs'>): StateView {
   return resource.crmState === null
     ? notReportedState(haResourceStateMessages.unknownToManager())
-    : stateForName(resource.crmState, { node: resource.node, sinceMs: null, nowMs: facts.nowMs });
+    : stateForName(resource.crmState, { node: resource.node, sinceMs: null, nowMs: context.nowMs });
 }
 
-function noNodeFits(
+function noEligibleNodeState(
   sinceMs: number | null,
-  why = haResourceStateMessages.noEligibleNodeExplanation(),
+  reason = haResourceStateMessages.noEligibleNodeExplanation(),
 ): StateView {
   return stateView(
     haResourceStateMessages.noEligibleNode,
     'fail',
     'debug-restart',
-    why,
+    reason,
     haResourceStateMessages.noEligibleNodeNextStep(),
     sinceMs,
   );
@@ -140,9 +140,9 @@ export function resourceStateByName(stateName: string, node: string | null): Sta
   return stateForName(stateName, { node, sinceMs: null, nowMs: 0 });
 }
 
-function stateForName(stateName: string, facts: StateNameContext): StateView {
+function stateForName(stateName: string, context: StateNameContext): StateView {
   const messages = haResourceStateMessages;
-  const { node, sinceMs, nowMs } = facts;
+  const { node, sinceMs, nowMs } = context;
   switch (stateName) {
     case 'started':
       return started;
@@ -199,7 +199,7 @@ function stateForName(stateName: string, facts: StateNameContext): StateView {
       );
     case 'recovery':
       return sinceMs !== null && nowMs - sinceMs > recoveryLimitMs
-        ? noNodeFits(sinceMs)
+        ? noEligibleNodeState(sinceMs)
         : stateView(
             messages.recovering,
             'busy',
@@ -245,13 +245,13 @@ function stateForName(stateName: string, facts: StateNameContext): StateView {
         stateMessages.armHa(),
       );
     default:
-      return unlistedState(stateName);
+      return unrecognizedState(stateName);
   }
 }
 
 /** Whether the state can change with time alone: to "no eligible node", or from "just started" to "not running". */
-export function isResourceTimed(resource: HaResource, facts: ResourceFacts): boolean {
-  return resource.state === 'recovery' || resource.state === 'fence' || isStartedButOff(resource, facts);
+export function isTimeDependent(resource: HaResource, context: ResourceContext): boolean {
+  return resource.state === 'recovery' || resource.state === 'fence' || isStartedButStopped(resource, context);
 }
 
 /** Returns the requested state of a resource, or `null` if it was not reported. `enabled` is an alias of `started`. */
@@ -260,7 +260,7 @@ export function requestedStateOf(resource: HaResource): string | null {
 }
 
 /** Whether HA will restart the resource on another node when its node is fenced, judging by its state alone. */
-export function restartsElsewhere(resource: HaResource): boolean {
+export function isRecoverable(resource: HaResource): boolean {
   return (
     requestedStateOf(resource) === 'started' &&
     !['error', 'freeze', 'ignore', 'ignored', 'disabled', 'not found', 'deleting'].includes(
@@ -270,7 +270,7 @@ export function restartsElsewhere(resource: HaResource): boolean {
 }
 
 /** The actual states that satisfy each requested state. */
-const fulfils: Readonly<Record<string, readonly string[]>> = {
+const satisfyingStates: Readonly<Record<string, readonly string[]>> = {
   started: ['started'],
   stopped: ['stopped'],
   disabled: ['disabled', 'stopped'],
@@ -281,11 +281,11 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
 export function differsFromRequested(resource: HaResource): boolean | null {
   const requested = requestedStateOf(resource);
   if (requested === null || resource.state === null) return null;
-  return !(fulfils[requested] ?? [requested]).includes(resource.state);
+  return !(satisfyingStates[requested] ?? [requested]).includes(resource.state);
 }
 
 /** Returns the category under which summaries count a resource, or `null` if they do not mention it. */
-export function resourceBucket(resource: HaResource, state: StateView): string | null {
+export function resourceCategory(resource: HaResource, state: StateView): string | null {
   switch (resource.state) {
     case 'migrate':
     case 'relocate':

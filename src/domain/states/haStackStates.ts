@@ -60,7 +60,7 @@ function activeMasterState({ node, scheduler }: HaMaster): StateView {
 }
 
 /** The inputs for the state of the HA stack that the fencing status does not contain. */
-export interface StackFacts {
+export interface StackContext {
   /** The number of HA resources. Standby is a problem only if there are any. */
   readonly resources: number;
   readonly nowMs: number;
@@ -68,15 +68,15 @@ export interface StackFacts {
 }
 
 /** Returns the state of the HA stack as a whole: armed, on standby or disarmed. */
-export function fencingState(fencing: HaFencing, facts: StackFacts): StateView {
-  const seenMs = fencing.sinceMs === null ? null : fencing.sinceMs + facts.clockOffsetMs;
+export function fencingState(fencing: HaFencing, context: StackContext): StateView {
+  const seenMs = fencing.sinceMs === null ? null : fencing.sinceMs + context.clockOffsetMs;
   // Without a known start, the elapsed time would count from the server's start and make an old state look new.
   const sinceMs = isMomentKnown(fencing.sinceMs, fencing.lastArmedMs) ? seenMs : null;
   switch (fencing.state) {
     case 'armed':
       return stateView(messages.armed, 'ok', 'shield', messages.armedExplanation());
     case 'standby':
-      return facts.resources === 0
+      return context.resources === 0
         ? stateView(messages.standby, 'off', 'shield', messages.standbyExplanation())
         : {
             ...stateView(
@@ -91,7 +91,7 @@ export function fencingState(fencing: HaFencing, facts: StackFacts): StateView {
     case 'disarming':
       return disarmingState(fencing, sinceMs);
     case 'disarmed':
-      return disarmedState(fencing, sinceMs, seenMs !== null && facts.nowMs - seenMs > disarmReminderMs);
+      return disarmedState(fencing, sinceMs, seenMs !== null && context.nowMs - seenMs > disarmReminderMs);
     case 'notOffered':
       return stateView(
         messages.armStateUnsupported,
@@ -141,15 +141,15 @@ function disarmedState(fencing: HaFencing, sinceMs: number | null, isOverdue: bo
 }
 
 /** The inputs for an LRM's state that its own status does not contain. */
-export interface LrmFacts {
+export interface LrmContext {
   /**
    * The newest report in the same response, in epoch seconds; `null` if there is none. It stands in for the cluster's
    * current time, because the clocks of the nodes and the client may differ.
    */
-  readonly newestReportS: number | null;
+  readonly latestReportS: number | null;
   readonly clockOffsetMs: number;
   /** The number of HA resources on this node that a drain is still waiting for; `null` if unknown. */
-  readonly busy: number | null;
+  readonly pendingResources: number | null;
   /** Whether the node is online. This distinguishes an unresponsive LRM from a node that is powered off. */
   readonly isOnline?: boolean | null;
   /** False if the HA manager has never been active, in which case no LRM status is expected. */
@@ -162,9 +162,9 @@ const reportLimitMs = 30_000;
 const noLrmStatus = stateView(messages.lrmNoStatus, 'unknown', 'question', messages.lrmNoStatusExplanation());
 
 /** Returns the state of a node's local resource manager (LRM). */
-export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
+export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
   if (lrm === null) {
-    return facts.haUsed
+    return context.haUsed
       ? noLrmStatus
       : stateView(messages.lrmUnused, 'off', 'circle-large-outline', messages.neverUsedExplanation());
   }
@@ -190,7 +190,7 @@ export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
         messages.lrmLostLockNextStep(),
       );
     case 'maintenance':
-      return isOldReport(lrm, facts) ? silentInMaintenance(lrm, facts) : lrmInMaintenance(facts.busy);
+      return isReportOutdated(lrm, context) ? unresponsiveInMaintenance(lrm, context) : lrmInMaintenance(context.pendingResources);
     case 'restarting':
       return {
         ...stateView(messages.lrmRestarting, 'held', 'debug-restart', messages.lrmShutdownExplanation()),
@@ -215,7 +215,7 @@ export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
           'debug-disconnect',
           messages.lrmUnresponsiveExplanation(),
           messages.lrmUnresponsiveNextStep(),
-          reportMs(lrm.timestampS, facts.clockOffsetMs),
+          reportMs(lrm.timestampS, context.clockOffsetMs),
         ),
         timedLabel: timedText((age) => messages.lrmUnresponsiveWithAge({ age })),
       };
@@ -234,9 +234,9 @@ export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
   }
 }
 
-function lrmInMaintenance(busy: number | null): StateView {
+function lrmInMaintenance(pendingResources: number | null): StateView {
   const label =
-    busy === null || busy === 0 ? messages.lrmMaintenance : messages.lrmDraining.message({ count: busy });
+    pendingResources === null || pendingResources === 0 ? messages.lrmMaintenance : messages.lrmDraining.message({ count: pendingResources });
   return {
     ...stateView(
       label,
@@ -250,7 +250,7 @@ function lrmInMaintenance(busy: number | null): StateView {
 }
 
 /** An outdated report is expected only from a node that was drained and then powered off. */
-function silentInMaintenance(lrm: Lrm, { busy, isOnline, clockOffsetMs }: LrmFacts): StateView {
+function unresponsiveInMaintenance(lrm: Lrm, { pendingResources, isOnline, clockOffsetMs }: LrmContext): StateView {
   const sinceMs = reportMs(lrm.timestampS, clockOffsetMs);
   if (isOnline === true)
     return stateView(
@@ -261,9 +261,9 @@ function silentInMaintenance(lrm: Lrm, { busy, isOnline, clockOffsetMs }: LrmFac
       messages.checkLrmService(),
       sinceMs,
     );
-  if (busy !== null && busy > 0)
+  if (pendingResources !== null && pendingResources > 0)
     return stateView(
-      messages.lrmUnresponsiveWhileDraining.message({ count: busy }),
+      messages.lrmUnresponsiveWhileDraining.message({ count: pendingResources }),
       'fail',
       'debug-disconnect',
       messages.lrmUnresponsiveWhileDrainingExplanation(),
@@ -283,11 +283,11 @@ export function maintenancePoweredOff(): StateView {
   );
 }
 
-function isOldReport(lrm: Lrm, facts: LrmFacts): boolean {
+function isReportOutdated(lrm: Lrm, context: LrmContext): boolean {
   return (
     lrm.timestampS !== null &&
-    facts.newestReportS !== null &&
-    (facts.newestReportS - lrm.timestampS) * 1000 > reportLimitMs
+    context.latestReportS !== null &&
+    (context.latestReportS - lrm.timestampS) * 1000 > reportLimitMs
   );
 }
 

@@ -7,10 +7,10 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { maintenancePoweredOff } from './haStackStates.ts';
 import { nodeStateMessages as messages } from './nodeStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
-import { notReportedState, stateView, unlistedState } from './states.ts';
+import { notReportedState, stateView, unrecognizedState } from './states.ts';
 
 /** Memory or CPU usage above this ratio leaves too little for the host itself. */
-export const exhaustedRatio = 0.95;
+export const overloadRatio = 0.95;
 
 /**
  * What HA does with the guests of a node that shuts down or reboots cleanly, as its LRM announced: it restarts them on other
@@ -19,13 +19,13 @@ export const exhaustedRatio = 0.95;
 export type ShutdownMode = 'failover' | 'freeze';
 
 /** The inputs for a node's state that its own record does not contain. */
-export interface NodeFacts {
+export interface NodeContext {
   /** Set while the node is offline after a clean shutdown. */
   readonly shutdown?: ShutdownMode | null;
   /** The number of HA resources that the CRM still places on this node. */
   readonly resources: number;
   /** How many of those a drain is waiting for; `null` if not reported. Needed only in maintenance mode. */
-  readonly busy?: number | null;
+  readonly pendingResources?: number | null;
   /** The most recently calculated progress of its drain. */
   readonly drain?: DrainProgress | null;
   /** The number of non-HA guests on it that were not stopped. Needed only while the node is offline. */
@@ -43,7 +43,7 @@ function isMember(node: ClusterNode): boolean | null {
  * Whether a node is back online while the HA manager still reports it as unknown. Membership updates immediately and
  * the manager in its next cycle; in between, the node is not offline, but HA does not use it.
  */
-export function isUnseenByHa(node: ClusterNode): boolean {
+export function isRejoiningHa(node: ClusterNode): boolean {
   return node.haState === 'unknown' && isMember(node) === true;
 }
 
@@ -51,7 +51,7 @@ export function isUnseenByHa(node: ClusterNode): boolean {
  * Whether a node has left the quorate partition, according to membership or the HA manager; `null` if neither reports
  * it.
  */
-export function isNodeLost(node: ClusterNode): boolean | null {
+export function isNodeOffline(node: ClusterNode): boolean | null {
   const member = isMember(node);
   if (node.online === false || node.haState === 'fence' || node.haState === 'gone') return true;
   if (node.haState === 'unknown') return member !== true;
@@ -60,12 +60,12 @@ export function isNodeLost(node: ClusterNode): boolean | null {
 }
 
 /** Whether the node is in maintenance mode, in which being powered off is not a failure. */
-export function isDeclared(node: ClusterNode): boolean {
+export function isMaintenanceRequested(node: ClusterNode): boolean {
   return isInMaintenance(node) === true;
 }
 
 /** Whether the server observed the node going offline. If not, the node was already offline when the server started. */
-export function isLossMomentKnown({
+export function isOutageStartKnown({
   lostSinceMs,
   lastOnlineMs,
 }: Pick<ClusterNode, 'lostSinceMs' | 'lastOnlineMs'>): boolean {
@@ -73,8 +73,8 @@ export function isLossMomentKnown({
 }
 
 /** Returns the state of a node, combining its cluster membership and its HA status. */
-export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
-  const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + facts.clockOffsetMs;
+export function nodeState(node: ClusterNode, context: NodeContext): StateView {
+  const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + context.clockOffsetMs;
   if (node.haState === 'fence') {
     return stateView(
       messages.beingFenced,
@@ -87,7 +87,7 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
   }
   if (node.haState === 'gone')
     return stateView(messages.removed, 'off', 'circle-slash', messages.removedExplanation());
-  if (isUnseenByHa(node)) {
+  if (isRejoiningHa(node)) {
     return stateView(
       messages.rejoining,
       'warn',
@@ -96,31 +96,31 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
       messages.rejoiningNextStep(),
     );
   }
-  const lost = isNodeLost(node);
-  const maintained = isDeclared(node);
-  const busy = facts.busy ?? null;
-  if (lost === true) {
-    if (maintained && busy !== null && busy > 0) return lostWhileDraining(busy, sinceMs);
-    if (maintained) return maintenancePoweredOff();
-    if (facts.shutdown != null) return plannedOffline(facts.shutdown, sinceMs);
-    return offlineState(facts, sinceMs, isLossMomentKnown(node));
+  const isOffline = isNodeOffline(node);
+  const hasMaintenanceMode = isMaintenanceRequested(node);
+  const pendingResources = context.pendingResources ?? null;
+  if (isOffline === true) {
+    if (hasMaintenanceMode && pendingResources !== null && pendingResources > 0) return offlineWhileDrainingState(pendingResources, sinceMs);
+    if (hasMaintenanceMode) return maintenancePoweredOff();
+    if (context.shutdown != null) return plannedOfflineState(context.shutdown, sinceMs);
+    return offlineState(context, sinceMs, isOutageStartKnown(node));
   }
-  if (maintained) return inMaintenance(busy, facts.drain ?? null);
-  if (lost === null) return notReportedState(messages.membershipNotReported());
-  if (node.haState !== null && node.haState !== 'online') return unlistedState(node.haState);
+  if (hasMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
+  if (isOffline === null) return notReportedState(messages.membershipNotReported());
+  if (node.haState !== null && node.haState !== 'online') return unrecognizedState(node.haState);
   return stateView(messages.online, 'calm', 'server', messages.onlineExplanation());
 }
 
 /** Returns the label for a node's row. For an offline node it omits the details that the node's alarm shows. */
 export function nodeRowLabel(node: ClusterNode, { label, shortLabel, tone }: StateView): string {
-  return tone === 'fail' && isNodeLost(node) === true ? shortLabel : label;
+  return tone === 'fail' && isNodeOffline(node) === true ? shortLabel : label;
 }
 
 /**
  * Returns the state of a node as reported by a node without quorum, which only knows which nodes it can reach.
  * Returns `null` if even that was not reported.
  */
-export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateView | null {
+export function nodeStateWithoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateView | null {
   if (online === null) return null;
   return online
     ? stateView(messages.inMinority, 'fail', 'error', messages.inMinorityExplanation())
@@ -137,7 +137,7 @@ export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateVie
  * Returns the state of an online node without statistics, whose status Proxmox reports as `unknown`. Returns `null`
  * for any other node.
  */
-export function withoutFigures(node: Pick<ClusterNode, 'online' | 'status'>): StateView | null {
+export function noStatisticsState(node: Pick<ClusterNode, 'online' | 'status'>): StateView | null {
   if (node.online !== true || node.status !== 'unknown') return null;
   return stateView(
     messages.noStatistics,
@@ -149,7 +149,7 @@ export function withoutFigures(node: Pick<ClusterNode, 'online' | 'status'>): St
 }
 
 /** Returns the state of a node that is offline after a clean shutdown or during a reboot. */
-export function plannedOffline(mode: ShutdownMode, sinceMs: number | null): StateView {
+export function plannedOfflineState(mode: ShutdownMode, sinceMs: number | null): StateView {
   const nextStep = mode === 'freeze' ? messages.waitOrPowerOn() : messages.powerOnAfterMaintenance();
   return {
     ...stateView(
@@ -166,7 +166,7 @@ export function plannedOffline(mode: ShutdownMode, sinceMs: number | null): Stat
 
 /** Returns the state of a failed node. It mentions non-HA guests, because no HA state reports that they are down. */
 function offlineState(
-  { resources, unmanaged = 0 }: NodeFacts,
+  { resources, unmanaged = 0 }: NodeContext,
   sinceMs: number | null,
   isStartKnown: boolean,
 ): StateView {
@@ -207,10 +207,10 @@ function describeOfflineGuests(
 }
 
 /** Returns the state of an online node in maintenance mode, with the progress of its drain. */
-function inMaintenance(busy: number | null, drain: DrainProgress | null): StateView {
-  if (busy === null)
+function maintenanceState(pendingResources: number | null, drain: DrainProgress | null): StateView {
+  if (pendingResources === null)
     return stateView(messages.maintenance, 'held', 'tools', messages.maintenanceExplanation());
-  const state = busy === 0 ? drainedState(drain?.moved ?? 0) : drainingState(busy, drain);
+  const state = pendingResources === 0 ? drainedState(drain?.moved ?? 0) : drainingState(pendingResources, drain);
   return { ...state, shortLabel: messages.maintenance() };
 }
 
@@ -244,7 +244,7 @@ function drainingState(count: number, drain: DrainProgress | null): StateView {
       );
 }
 
-function lostWhileDraining(count: number, sinceMs: number | null): StateView {
+function offlineWhileDrainingState(count: number, sinceMs: number | null): StateView {
   const detail = messages.remainingResources({ count });
   return {
     ...stateView(

@@ -160,9 +160,9 @@ export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): 
   );
   if (rule.kind === 'nodeAffinity') {
     if (rule.strict !== true || rule.affinity === 'unknown') return [];
-    const named = new Set(rule.nodes.map((node) => node.name));
+    const listedNodes = new Set(rule.nodes.map((node) => node.name));
     return placed
-      .filter(({ node }) => named.has(node) === (rule.affinity === 'negative'))
+      .filter(({ node }) => listedNodes.has(node) === (rule.affinity === 'negative'))
       .map(({ sid, node }) => describePlacement([sid], node));
   }
   if (rule.kind !== 'resourceAffinity') return [];
@@ -177,16 +177,16 @@ export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): 
     return [...byNode]
       .filter(([, sids]) => sids.length > 1)
       .map(([node, sids]) =>
-        messages.resourcesShareNode({ resources: listed(sids), node: plainText(node, 60) }),
+        messages.resourcesShareNode({ resources: formatSids(sids), node: plainText(node, 60) }),
       );
   }
   return [];
 }
 
 function describePlacement(sids: readonly string[], node: string): string {
-  return messages.resourceOnNode({ resources: listed(sids), count: sids.length, node: plainText(node, 60) });
+  return messages.resourceOnNode({ resources: formatSids(sids), count: sids.length, node: plainText(node, 60) });
 }
 
-function listed(sids: readonly string[]): string {
+function formatSids(sids: readonly string[]): string {
   return firstNames(sids, sids.length <= 4 ? 4 : 3);
 }

@@ -1,12 +1,12 @@
 import type { Cluster, Section } from '../../contract/model/cluster.ts';
-import { ageOf, type ConnectionView, type DataAge, dataAge } from './freshnessStates.ts';
+import { classifyAge, type ConnectionStatus, type DataAge, dataAge } from './freshnessStates.ts';
 
 /**
  * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
  * independently. A loss of quorum counts from the section that was loaded last, because either may have reported it.
  * A healthy quorum counts only from the section that reported it.
  */
-export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: number): DataAge {
+export function quorumAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const { quorum, sections } = cluster;
   const times = [sections.status, sections.haStatus].flatMap((section) => reportedAtMs(section) ?? []);
   if (times.length === 0) return dataAge(cluster, connection, nowMs);
@@ -18,19 +18,19 @@ export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: n
     case 'quorate': {
       const { quorate } = quorum.provenance;
       if (quorate === null) return ageAt(Math.min(...times));
-      return partAge(quorate.includes('/ha/') ? sections.haStatus : sections.status);
+      return sectionAge(quorate.includes('/ha/') ? sections.haStatus : sections.status);
     }
     case 'standalone':
-      return partAge(sections.status);
+      return sectionAge(sections.status);
     case 'unknown':
       return dataAge(cluster, connection, nowMs);
   }
 
   function ageAt(readAtMs: number): DataAge {
-    return ageOf(readAtMs + connection.clockOffsetMs, cluster, connection, nowMs);
+    return classifyAge(readAtMs + connection.clockOffsetMs, cluster, connection, nowMs);
   }
 
-  function partAge(section: Section): DataAge {
+  function sectionAge(section: Section): DataAge {
     const readAtMs = reportedAtMs(section);
     return readAtMs === null ? dataAge(cluster, connection, nowMs) : ageAt(readAtMs);
   }
@@ -40,7 +40,7 @@ export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: n
  * Whether a loss of quorum or a split was reported recently. This takes precedence even if the rest of the data is
  * stale.
  */
-export function isQuorumFailureCurrent(cluster: Cluster, connection: ConnectionView, nowMs: number): boolean {
+export function isQuorumFailureCurrent(cluster: Cluster, connection: ConnectionStatus, nowMs: number): boolean {
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
   const age = quorumAge(cluster, connection, nowMs);

@@ -38,7 +38,7 @@ export function withLabel({ timedLabel: _, ...state }: StateView, label: string)
 }
 
 /** Returns the state for an unrecognized value, which is shown verbatim. */
-export function unlistedState(raw: string): StateView {
+export function unrecognizedState(raw: string): StateView {
   return stateView(
     stateMessages.unrecognized.message({ state: plainText(raw, 40) }),
     'unknown',
@@ -96,7 +96,7 @@ export function worstState(first: StateView, ...others: readonly StateView[]): S
 }
 
 /** The precision of an elapsed time: its largest unit (`age`) or its two largest units (`stopwatch`). */
-export type AgeForm = 'age' | 'stopwatch';
+export type AgeFormat = 'age' | 'stopwatch';
 
 /** Returns the label of a state, split around its elapsed time. */
 export function timedLabelOf({ label, timedLabel }: Pick<StateView, 'label' | 'timedLabel'>): TimedText {
@@ -104,8 +104,8 @@ export function timedLabelOf({ label, timedLabel }: Pick<StateView, 'label' | 't
 }
 
 /** Formats the label of a state with its elapsed time, if it has one: "Offline for 1m 42s". */
-export function stateText(state: StateView, nowMs: number, form: AgeForm = 'age'): string {
+export function stateText(state: StateView, nowMs: number, format: AgeFormat = 'age'): string {
   if (state.sinceMs === null) return state.label;
-  const age = form === 'age' ? formatAge(nowMs - state.sinceMs) : formatDuration(nowMs - state.sinceMs);
+  const age = format === 'age' ? formatAge(nowMs - state.sinceMs) : formatDuration(nowMs - state.sinceMs);
   return formatTimedText(timedLabelOf(state), age);
 }

@@ -10,17 +10,17 @@ import { storageStateMessages as messages } from './storageStateMessages.ts';
 const storageFailRatio = 0.95;
 
 /** The inputs for a storage's state that its own record does not contain. */
-export interface StorageFacts {
+export interface StorageContext {
   /** Nodes that are offline or report nothing at all. A missing report from them says nothing about the storage. */
-  readonly lostNodes: ReadonlySet<string>;
+  readonly offlineNodes: ReadonlySet<string>;
   /** Nodes that have just started and may not have checked their storages yet. */
-  readonly newNodes: ReadonlySet<string>;
+  readonly startingNodes: ReadonlySet<string>;
 }
 
 /** Returns the state of a storage: its usage, and whether its nodes can reach it. */
-export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: StorageFacts): StateView {
+export function storageState(storage: ClusterStorage, { offlineNodes, startingNodes }: StorageContext): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
-  if (nodes.length > 0 && nodes.every((node) => lostNodes.has(node)))
+  if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
   if (usedRatio !== null && usedRatio >= storageWarnRatio)
     return stateView(
@@ -30,10 +30,10 @@ export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: S
       fullExplanation(storage, usedRatio >= 1),
       messages.fullNextStep(),
     );
-  const silent = silentNodes.filter((node) => !lostNodes.has(node));
-  const away = silent.filter((node) => !newNodes.has(node));
-  const names = plainText((away.length > 0 ? away : silent).join(', '), 80);
-  if (away.length > 0)
+  const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
+  const unavailable = unreported.filter((node) => !startingNodes.has(node));
+  const names = plainText((unavailable.length > 0 ? unavailable : unreported).join(', '), 80);
+  if (unavailable.length > 0)
     return stateView(
       // The label of a local storage already includes its node.
       storage.node === null ? messages.unavailableOn.message({ nodes: names }) : messages.unavailable,
@@ -42,8 +42,8 @@ export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: S
       messages.unavailableExplanation(),
       messages.unavailableNextStep(),
     );
-  if (silent.length > 0)
-    return notReportedState(messages.nodesStarting({ nodes: names, count: silent.length }));
+  if (unreported.length > 0)
+    return notReportedState(messages.nodesStarting({ nodes: names, count: unreported.length }));
   if (usedRatio === null) return notReportedState(messages.usageNotReported());
   return stateView(
     messages.used.message({ percent: formatPercent(usedRatio) }),
@@ -60,7 +60,7 @@ function fullExplanation(storage: ClusterStorage, isFull: boolean): string {
 }
 
 /** Formats the free space as "312 GiB free of 1.8 TiB". Returns `null` if the size was not reported. */
-export function freeText({
+export function formatFreeSpace({
   usedRatio,
   maxBytes,
 }: Pick<ClusterStorage, 'usedRatio' | 'maxBytes'>): string | null {

@@ -8,7 +8,7 @@ import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
 /** Returns the nodes whose failure is simulated: those that are online, sorted by name. */
-export function nodesToLose({ nodes }: ClusterSnapshot): string[] {
+export function nodesToSimulate({ nodes }: ClusterSnapshot): string[] {
   return nodes
     .filter(({ online }) => online === true)
     .map(({ name }) => name)
@@ -22,16 +22,16 @@ export interface FailureTolerance extends StateView {
   /** The badge for a table column whose heading already mentions a node failure. */
   readonly shortBadge: string;
   /** The first few guests that would stay down or nodes that would run low on memory, one sentence each. */
-  readonly stranded: readonly string[];
+  readonly details: readonly string[];
 }
 
-const strandedShown = 3;
+const maxDetails = 3;
 
 /** The badge for a cluster whose failover cannot be predicted. */
 export const unknownToleranceBadge = messages.unknownBadge();
 
-function withBadge(state: StateView, badge: string, stranded: readonly string[] = []): FailureTolerance {
-  return { ...state, badge, shortBadge: badge, stranded };
+function withBadge(state: StateView, badge: string, details: readonly string[] = []): FailureTolerance {
+  return { ...state, badge, shortBadge: badge, details };
 }
 
 /** Adds the "unknown" badge to a state that explains why failover cannot be predicted. */
@@ -51,13 +51,13 @@ const disarmed = withBadge(
 );
 
 /** The impact of one node's failure. */
-interface Loss {
+interface FailureImpact {
   readonly node: string;
   /** The number of HA resources that would stay down; `null` if quorum would be lost. */
-  readonly stuck: number | null;
+  readonly downCount: number | null;
   /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
   readonly failing: number;
-  readonly stranded: readonly string[];
+  readonly details: readonly string[];
 }
 
 /**
@@ -67,26 +67,26 @@ interface Loss {
  */
 export function evaluateFailureTolerance(predictions: readonly WhatIf[], gaps: readonly string[]): FailureTolerance {
   if (predictions.length === 0) return unknown(messages.noNodeOnline());
-  const losses = predictions.flatMap((foreseen): Loss[] => {
-    const node = plainText(foreseen.lost[0] ?? '', 40);
-    if (foreseen.quorum.holds === false) return [{ node, stuck: null, failing: 0, stranded: [] }];
-    const failing = foreseen.resources.filter(({ fate }) => fate === 'fails' || fate === 'down').length;
-    const left = foreseen.resources.filter(
+  const impacts = predictions.flatMap((prediction): FailureImpact[] => {
+    const node = plainText(prediction.lost[0] ?? '', 40);
+    if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
+    const failing = prediction.resources.filter(({ fate }) => fate === 'fails' || fate === 'down').length;
+    const down = prediction.resources.filter(
       ({ fate }) => fate === 'fails' || fate === 'down' || fate === 'stuck',
     );
-    const stranded = left.slice(0, strandedShown).map(describeResource);
-    return left.length === 0 ? [] : [{ node, stuck: left.length, failing, stranded }];
+    const details = down.slice(0, maxDetails).map(describeResource);
+    return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
   });
-  const [worst] = [...losses].sort(
-    (a, b) => (b.stuck ?? Number.POSITIVE_INFINITY) - (a.stuck ?? Number.POSITIVE_INFINITY),
+  const [worst] = [...impacts].sort(
+    (a, b) => (b.downCount ?? Number.POSITIVE_INFINITY) - (a.downCount ?? Number.POSITIVE_INFINITY),
   );
   // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = predictions.some(
     ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate }) => fate === 'waits'),
   );
-  if (isDisarmed && worst?.stuck !== null) return disarmed;
+  if (isDisarmed && worst?.downCount !== null) return disarmed;
   if (worst !== undefined) {
-    const label = messages.notTolerated.message({ failures: firstItems(losses.map(describeImpact)) });
+    const label = messages.notTolerated.message({ failures: firstItems(impacts.map(describeImpact)) });
     const state = stateView(
       label,
       'warn',
@@ -94,20 +94,20 @@ export function evaluateFailureTolerance(predictions: readonly WhatIf[], gaps: r
       messages.notToleratedExplanation(),
       messages.runWhatIf(),
     );
-    return withBadge(state, lossBadge(worst, losses.length - 1), worst.stranded);
+    return withBadge(state, impactBadge(worst, impacts.length - 1), worst.details);
   }
   const unreported = predictions.find(
     ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate }) => fate === 'unknown'),
   );
   if (unreported !== undefined || gaps.length > 0) {
-    const reason = gaps[0] ?? unsureOf(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
+    const reason = gaps[0] ?? describeUncertainStarts(predictions) ?? unreported?.unknowns[0] ?? messages.missingInput();
     return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
-  const tight = predictions.flatMap(({ lost, targets }) =>
+  const lowMemory = predictions.flatMap(({ lost, targets }) =>
     targets.filter(isShortOfMemory).map(({ node }) => ({ without: plainText(lost[0] ?? '', 40), node })),
   );
-  if (tight.length > 0) return shortOfMemoryState(tight);
-  if (predictions.every((foreseen) => foreseen.isExact))
+  if (lowMemory.length > 0) return lowMemoryState(lowMemory);
+  if (predictions.every((prediction) => prediction.isExact))
     return {
       ...withBadge(
         stateView(messages.tolerated, 'ok', 'pass', messages.toleratedExplanation()),
@@ -132,8 +132,8 @@ function firstItems(items: readonly string[]): string {
 }
 
 /** Returns the result for a cluster where every resource has an eligible node, but memory may run out. */
-function shortOfMemoryState(tight: readonly { readonly without: string; readonly node: string }[]): FailureTolerance {
-  const shortages = tight.map(({ without, node }) => ({ target: plainText(node, 40), node: without }));
+function lowMemoryState(lowMemory: readonly { readonly failedNode: string; readonly node: string }[]): FailureTolerance {
+  const shortages = lowMemory.map(({ failedNode, node }) => ({ target: plainText(node, 40), node: failedNode }));
   const label = messages.lowMemory.message({
     targets: firstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
   });
@@ -142,18 +142,18 @@ function shortOfMemoryState(tight: readonly { readonly without: string; readonly
   return withBadge(
     stateView(label, 'warn', 'warning', messages.lowMemoryExplanation(), messages.runWhatIf()),
     others === 0 ? messages.lowMemoryBadge({ node }) : messages.lowMemoryOfSeveralBadge({ node, others }),
-    shortages.slice(0, strandedShown).map((shortage) => messages.lowMemoryDetail(shortage)),
+    shortages.slice(0, maxDetails).map((shortage) => messages.lowMemoryDetail(shortage)),
   );
 }
 
 /** Names a resource that would stay down, followed by the reason. */
-function describeResource({ sid, name, why }: ResourceOutcome): string {
-  return plainText(`${sid}${name === null ? '' : ` ${name}`}${why === null ? '' : `: ${why}`}`, 200);
+function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
+  return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
-function describeImpact({ node, stuck, failing }: Loss): string {
-  if (stuck === null) return messages.losesQuorum({ node });
-  const count = stuck - failing;
+function describeImpact({ node, downCount, failing }: FailureImpact): string {
+  if (downCount === null) return messages.losesQuorum({ node });
+  const count = downCount - failing;
   if (count === 0) return messages.cannotStart({ node, count: failing });
   return failing === 0
     ? messages.noEligibleNode({ node, count })
@@ -161,7 +161,7 @@ function describeImpact({ node, stuck, failing }: Loss): string {
 }
 
 /** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
-function lossBadge({ node, stuck: count }: Loss, others: number): string {
+function impactBadge({ node, downCount: count }: FailureImpact, others: number): string {
   if (count === null)
     return others === 0
       ? messages.quorumLossBadge({ node })
@@ -172,15 +172,15 @@ function lossBadge({ node, stuck: count }: Loss, others: number): string {
 }
 
 /** Describes the guests that may not be able to start on another node; `null` if there are none. */
-function unsureOf(predictions: readonly WhatIf[]): string | null {
-  const unsure = predictions.flatMap(({ resources }) =>
+function describeUncertainStarts(predictions: readonly WhatIf[]): string | null {
+  const uncertain = predictions.flatMap(({ resources }) =>
     resources.filter(({ fate, to }) => fate === 'unknown' && to !== null),
   );
-  const [first] = unsure;
+  const [first] = uncertain;
   if (first === undefined) return null;
-  return messages.uncertainStarts({ count: unsure.length, sid: first.sid, reason: first.why ?? '' });
+  return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
 }
 
-function unknown(why: string): FailureTolerance {
-  return withUnknownBadge(notReportedState(why));
+function unknown(reason: string): FailureTolerance {
+  return withUnknownBadge(notReportedState(reason));
 }

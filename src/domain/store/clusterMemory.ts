@@ -15,11 +15,11 @@ const sectionOf: Readonly<Record<MemberListName, SectionName>> = {
  * Tracks the records that are retained across a server restart. A server that has just started has not loaded its
  * clusters yet, which must not erase recent data. Each list is released once the server has loaded it.
  */
-export class ClusterMemory {
+export class RetainedRecords {
   readonly #members = new Map<string, Map<string, MemberListName>>();
 
   /** Retains the records of a cluster that the restarted server has not loaded yet. */
-  keep(clusterKey: string, members: Iterable<readonly [id: string, list: MemberListName]>): void {
+  retain(clusterKey: string, members: Iterable<readonly [id: string, list: MemberListName]>): void {
     this.#members.set(clusterKey, new Map(members));
   }
 
@@ -27,7 +27,7 @@ export class ClusterMemory {
     this.#members.clear();
   }
 
-  holds(clusterKey: string): boolean {
+  has(clusterKey: string): boolean {
     return this.#members.has(clusterKey);
   }
 
@@ -58,6 +58,6 @@ export function wasRead(cluster: Cluster): boolean {
 }
 
 /** Returns the last loaded version of a cluster, with the polling status of a server that has not loaded it yet. */
-export function asRemembered(known: Cluster, reported: Cluster): Cluster {
-  return { ...known, freshness: { ...reported.freshness, lastSuccessMs: known.freshness.lastSuccessMs } };
+export function withRetainedData(stored: Cluster, reported: Cluster): Cluster {
+  return { ...stored, freshness: { ...reported.freshness, lastSuccessMs: stored.freshness.lastSuccessMs } };
 }

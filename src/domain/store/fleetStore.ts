@@ -11,7 +11,7 @@ import {
   type FleetSnapshot,
 } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
-import { asRemembered, ClusterMemory, wasRead } from './clusterMemory.ts';
+import { withRetainedData, RetainedRecords, wasRead } from './clusterMemory.ts';
 
 /** The ids that were added or changed, and those that were removed, in one update of the store. */
 export interface StoreChange {
@@ -36,14 +36,14 @@ export class FleetStore {
     guests: new Map(),
   };
   readonly #byCluster = new Map<string, Record<MemberListName, Set<string>>>();
-  readonly #memory = new ClusterMemory();
+  readonly #retained = new RetainedRecords();
   /** Records whose latest version could not be parsed, so the stored one is outdated. */
   readonly #unreadable = new Set<string>();
   readonly #changed = new Emitter<StoreChange>();
   #position: { readonly epoch: string; readonly seq: number } | null = null;
   #clockOffsetMs = 0;
   /** During a snapshot in parts: the incomplete clusters by key, with the ids received so far. */
-  readonly #awaited = new Map<string, Set<string>>();
+  readonly #pendingClusters = new Map<string, Set<string>>();
 
   /** Fires once for each snapshot or delta that changes anything. */
   readonly onDidChange: Event<StoreChange> = this.#changed.event;
@@ -59,13 +59,13 @@ export class FleetStore {
   }
 
   /** Whether all clusters of the last snapshot have been received. */
-  get isWhole(): boolean {
-    return this.#awaited.size === 0;
+  get isComplete(): boolean {
+    return this.#pendingClusters.size === 0;
   }
 
   /** Whether the snapshot still has to deliver a cluster that the store has never held. */
   get isMissingClusters(): boolean {
-    for (const key of this.#awaited.keys()) if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
+    for (const key of this.#pendingClusters.keys()) if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
     return false;
   }
 
@@ -108,13 +108,13 @@ export class FleetStore {
    * @param unreadable the ids of records that could not be parsed. Their stored versions are kept and marked as outdated.
    */
   applySnapshot(snapshot: FleetSnapshot, nowMs: number, unreadable: readonly string[] = []): void {
-    this.#startOver(snapshot, nowMs);
+    this.#reset(snapshot, nowMs);
     const received = new Set<string>(unreadable);
     for (const name of fleetListNames) for (const record of snapshot[name]) received.add(record.id);
     const staleIds: string[] = [];
     for (const name of fleetListNames)
       for (const [id, record] of this.#maps[name])
-        if (!received.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) staleIds.push(id);
+        if (!received.has(id) && !('cluster' in record && this.#retained.has(record.cluster))) staleIds.push(id);
     this.#apply(snapshot, staleIds, unreadable);
   }
 
@@ -125,26 +125,26 @@ export class FleetStore {
    * @param unreadable the ids of clusters that could not be parsed. They still count as listed.
    */
   beginParts(begin: FleetBegin, nowMs: number, unreadable: readonly string[] = []): void {
-    this.#startOver(begin, nowMs);
-    for (const { key } of begin.clusters) this.#awaited.set(key, new Set());
-    for (const id of unreadable) this.#awaited.set(id.slice(id.indexOf(':') + 1), new Set());
+    this.#reset(begin, nowMs);
+    for (const { key } of begin.clusters) this.#pendingClusters.set(key, new Set());
+    for (const id of unreadable) this.#pendingClusters.set(id.slice(id.indexOf(':') + 1), new Set());
     const staleIds: string[] = [];
-    for (const [id, { key }] of this.#maps.clusters) if (!this.#awaited.has(key)) staleIds.push(id);
+    for (const [id, { key }] of this.#maps.clusters) if (!this.#pendingClusters.has(key)) staleIds.push(id);
     for (const [key, lists] of this.#byCluster)
-      if (!this.#awaited.has(key)) for (const list of memberLists) staleIds.push(...lists[list]);
+      if (!this.#pendingClusters.has(key)) for (const list of memberLists) staleIds.push(...lists[list]);
     this.#apply(emptyRecords(), staleIds, []);
   }
 
   /** Applies the next part of a cluster. With the last part, records that were in none of the parts are removed. */
   applyPart({ cluster, isLast, records }: FleetPart, unreadable: readonly string[] = []): void {
-    const received = this.#awaited.get(cluster);
+    const received = this.#pendingClusters.get(cluster);
     if (received === undefined) return;
     for (const list of memberLists) for (const { id } of records[list]) received.add(id);
     for (const id of unreadable) received.add(id);
     const staleIds: string[] = [];
     if (isLast) {
-      this.#awaited.delete(cluster);
-      if (!this.#memory.holds(cluster))
+      this.#pendingClusters.delete(cluster);
+      if (!this.#retained.has(cluster))
         for (const list of memberLists)
           for (const id of this.idsOf(cluster, list)) if (!received.has(id)) staleIds.push(id);
     }
@@ -162,31 +162,31 @@ export class FleetStore {
     if (position === null || position.epoch !== delta.epoch || delta.seq !== position.seq + 1) return false;
     this.#position = { epoch: delta.epoch, seq: delta.seq };
     if (nowMs !== null) this.#clockOffsetMs = nowMs - delta.serverTimeMs;
-    if (this.#awaited.size === 0) this.#apply(delta.upserted, delta.removed, unreadable);
-    else this.#applyToWhole(delta, unreadable);
+    if (this.#pendingClusters.size === 0) this.#apply(delta.upserted, delta.removed, unreadable);
+    else this.#applyToCompleteClusters(delta, unreadable);
     return true;
   }
 
   /** Applies a delta only to complete clusters. The pending parts of the others already include it. */
-  #applyToWhole({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
+  #applyToCompleteClusters({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
     const staleIds = [...removed];
     for (const id of removed) {
       const key = clusterKeyOf(id);
       // A removed cluster will receive no more parts.
-      if (id !== `cluster:${key}` || !this.#awaited.delete(key)) continue;
+      if (id !== `cluster:${key}` || !this.#pendingClusters.delete(key)) continue;
       for (const list of memberLists) staleIds.push(...this.idsOf(key, list));
     }
-    const hasCome = (id: string): boolean => !this.#awaited.has(clusterKeyOf(id));
+    const isReceived = (id: string): boolean => !this.#pendingClusters.has(clusterKeyOf(id));
     const records = emptyRecords();
     for (const name of fleetListNames) {
       const list: FleetRecord[] = records[name];
-      for (const record of upserted[name]) if (hasCome(record.id)) list.push(record);
+      for (const record of upserted[name]) if (isReceived(record.id)) list.push(record);
     }
-    this.#apply(records, staleIds.filter(hasCome), unreadable.filter(hasCome));
+    this.#apply(records, staleIds.filter(isReceived), unreadable.filter(isReceived));
   }
 
   /** Updates the clock offset from a message that contains no changes. */
-  noteServerTime(serverTimeMs: number, nowMs: number): void {
+  updateServerTime(serverTimeMs: number, nowMs: number): void {
     const before = this.#clockOffsetMs;
     this.#clockOffsetMs = nowMs - serverTimeMs;
     if (Math.abs(this.#clockOffsetMs - before) < offsetToleranceMs) return;
@@ -200,13 +200,13 @@ export class FleetStore {
     for (const id of removedIds) if (this.#remove(id)) removed.add(id);
     for (const name of fleetListNames) {
       for (const record of records[name]) {
-        if ('cluster' in record) this.#memory.confirm(record.cluster, record.id);
+        if ('cluster' in record) this.#retained.confirm(record.cluster, record.id);
         const wasOutdated = this.#unreadable.delete(record.id);
         if (this.#put(name, record) || wasOutdated) changed.add(record.id);
       }
     }
     for (const cluster of records.clusters)
-      for (const id of this.#memory.release(cluster)) if (this.#remove(id)) removed.add(id);
+      for (const id of this.#retained.release(cluster)) if (this.#remove(id)) removed.add(id);
     for (const id of unreadable) {
       if (this.get(id) === undefined) continue;
       this.#unreadable.add(id);
@@ -215,7 +215,7 @@ export class FleetStore {
     if (changed.size > 0 || removed.size > 0) this.#changed.fire({ changed, removed });
   }
 
-  #startOver(
+  #reset(
     {
       epoch,
       seq,
@@ -224,42 +224,42 @@ export class FleetStore {
     }: Pick<FleetSnapshot, 'epoch' | 'seq' | 'serverTimeMs' | 'clusters'>,
     nowMs: number,
   ): void {
-    const isAnotherRun = this.#position !== null && this.#position.epoch !== epoch;
+    const isServerRestarted = this.#position !== null && this.#position.epoch !== epoch;
     this.#position = { epoch, seq };
     this.#clockOffsetMs = nowMs - serverTimeMs;
-    this.#awaited.clear();
-    if (isAnotherRun) this.#remember(clusters);
-    else this.#memory.clear();
+    this.#pendingClusters.clear();
+    if (isServerRestarted) this.#retain(clusters);
+    else this.#retained.clear();
   }
 
   /** Retains the records of clusters that the restarted server has not loaded yet. */
-  #remember(clusters: readonly Cluster[]): void {
-    this.#memory.clear();
+  #retain(clusters: readonly Cluster[]): void {
+    this.#retained.clear();
     for (const cluster of clusters) {
-      const known = this.#maps.clusters.get(cluster.id);
-      if (wasRead(cluster) || known === undefined || !wasRead(known)) continue;
+      const stored = this.#maps.clusters.get(cluster.id);
+      if (wasRead(cluster) || stored === undefined || !wasRead(stored)) continue;
       const lists = this.#byCluster.get(cluster.key);
       const members = memberLists.flatMap((list) =>
         [...(lists?.[list] ?? [])].map((id): [string, MemberListName] => [id, list]),
       );
-      this.#memory.keep(cluster.key, members);
+      this.#retained.retain(cluster.key, members);
     }
   }
 
   #put<List extends FleetListName>(name: List, reported: FleetRecords[List][number]): boolean {
     const map: Map<string, FleetRecords[List][number]> = this.#maps[name];
-    const known = map.get(reported.id);
-    const record = this.#isOnlyRemembered(reported)
-      ? asRemembered(this.#maps.clusters.get(reported.id) ?? reported, reported)
+    const stored = map.get(reported.id);
+    const record = this.#isRetainedCluster(reported)
+      ? withRetainedData(this.#maps.clusters.get(reported.id) ?? reported, reported)
       : reported;
-    if (known !== undefined && deepEqual(known, record)) return false;
+    if (stored !== undefined && deepEqual(stored, record)) return false;
     map.set(record.id, record);
     if ('cluster' in record) this.#idsFor(record.cluster)[name as MemberListName].add(record.id);
     return true;
   }
 
-  #isOnlyRemembered(reported: FleetRecord): reported is Cluster {
-    return 'freshness' in reported && !wasRead(reported) && this.#memory.holds(reported.key);
+  #isRetainedCluster(reported: FleetRecord): reported is Cluster {
+    return 'freshness' in reported && !wasRead(reported) && this.#retained.has(reported.key);
   }
 
   #remove(id: string): boolean {
@@ -275,8 +275,8 @@ export class FleetStore {
   }
 
   #idsFor(clusterKey: string): Record<MemberListName, Set<string>> {
-    const known = this.#byCluster.get(clusterKey);
-    if (known !== undefined) return known;
+    const stored = this.#byCluster.get(clusterKey);
+    if (stored !== undefined) return stored;
     const created = {
       nodes: new Set<string>(),
       groups: new Set<string>(),

@@ -16,7 +16,7 @@ export interface ErrorContext {
   /** Required for buttons that act on the connection. */
   readonly connectionId?: string | undefined;
   /** Whether the cluster's token is stored on an aggregator, where the extension cannot change it. */
-  readonly hasServer?: boolean | undefined;
+  readonly isOnAggregator?: boolean | undefined;
   readonly serverVersion?: string | null | undefined;
   /** When the displayed data was loaded, on the local clock. */
   readonly dataFromMs?: number | null | undefined;
@@ -30,34 +30,34 @@ export interface ErrorContext {
 /** The description of an error. Every part except `who` consists of whole sentences. */
 export interface ErrorText {
   /** The connection or cluster, optionally with its endpoint: "prod-api", "lab/10.0.0.11:8006". */
-  readonly who: string;
+  readonly source: string;
   /** The failure. */
-  readonly what: string;
+  readonly summary: string;
   /** The cause; `null` if it is unknown. */
-  readonly why: string | null;
-  readonly next: string;
+  readonly cause: string | null;
+  readonly nextStep: string;
   readonly buttons: readonly ActionButton[];
 }
 
 type ConnectionAction = Extract<PageAction, { readonly kind: 'connection' }>['verb'];
 
 interface ErrorTemplate {
-  readonly what: string;
-  readonly why: string | null;
-  readonly next: string;
+  readonly summary: string;
+  readonly cause: string | null;
+  readonly nextStep: string;
   readonly actions: readonly (readonly [label: string, verb: ConnectionAction])[];
   /** Whether `who` includes the endpoint. */
-  readonly atEndpoint?: boolean;
+  readonly includesEndpoint?: boolean;
 }
 
 /** Describes an error for notifications, banners and tooltips. */
 export function explainFleetError(error: FleetError, context: ErrorContext): ErrorText {
   const template = templateFor(error, context);
   const owner = plainText(context.clusterName ?? context.connectionName, 60);
-  const endpoint = template.atEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
+  const endpoint = template.includesEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
   // A connection that has no name yet is named after its host, which must not appear twice.
   const isOwnerTheHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
-  const who = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
+  const source = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
   const { connectionId } = context;
   const buttons: ActionButton[] =
     connectionId === undefined
@@ -68,35 +68,35 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
             kind: 'connection',
             connectionId,
             verb,
-            ...(isAboutAddress(verb) && error.endpoint !== null ? { endpoint: error.endpoint } : {}),
+            ...(appliesToEndpoint(verb) && error.endpoint !== null ? { endpoint: error.endpoint } : {}),
           },
         }));
   if (buttons.length < 2) buttons.push({ label: messages.detailsButton(), action: { kind: 'openLog' } });
   return {
-    who,
-    what: template.what,
-    why: template.why,
-    next: template.next,
+    source,
+    summary: template.summary,
+    cause: template.cause,
+    nextStep: template.nextStep,
     buttons: buttons.slice(0, 2),
   };
 }
 
 /** Certificate actions apply to the endpoint that presented the certificate. */
-function isAboutAddress(verb: ConnectionAction): boolean {
+function appliesToEndpoint(verb: ConnectionAction): boolean {
   return verb === 'disableVerify' || verb === 'reviewCertificate';
 }
 
 /** Describes an error in one paragraph: "prod-api: The server rejected the key. … Enter the current key." */
-export function errorSentence(error: FleetError, context: ErrorContext): string {
-  const { who, what, why, next } = explainFleetError(error, context);
-  return [`${who}: ${what}`, why, next].filter((part) => part !== null).join(' ');
+export function formatFleetError(error: FleetError, context: ErrorContext): string {
+  const { source, summary, cause, nextStep } = explainFleetError(error, context);
+  return [`${source}: ${summary}`, cause, nextStep].filter((part) => part !== null).join(' ');
 }
 
 function templateFor(error: FleetError, context: ErrorContext): ErrorTemplate {
   const isCluster = context.clusterName !== undefined;
-  const template = textByCode[error.code](error, context, isCluster);
-  if (!isCluster || context.hasServer !== true) return template;
-  return { ...template, next: nextAtServer[error.code] ?? template.next, actions: [testAction] };
+  const template = templates[error.code](error, context, isCluster);
+  if (!isCluster || context.isOnAggregator !== true) return template;
+  return { ...template, nextStep: aggregatorNextSteps[error.code] ?? template.nextStep, actions: [testAction] };
 }
 
 type TemplateFactory = (error: FleetError, context: ErrorContext, isCluster: boolean) => ErrorTemplate;
@@ -107,7 +107,7 @@ const updateKeyAction = [messages.updateKeyButton(), 'updateKey'] as const;
 const reviewCertificateAction = [messages.reviewCertificateButton(), 'reviewCertificate'] as const;
 
 /** Next steps for a cluster that is configured on an aggregator, where the extension's buttons have no effect. */
-const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
+const aggregatorNextSteps: Readonly<Partial<Record<FleetErrorCode, string>>> = {
   hostNotFound: messages.correctAddressOnAggregator(),
   redirected: messages.correctAddressOnAggregator(),
   htmlInsteadOfJson: messages.correctAddressOnAggregator(),
@@ -118,198 +118,198 @@ const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
   unauthorized: messages.updateTokenOnAggregator(),
 };
 
-const textByCode: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
+const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
   timeout: (error, context) => ({
-    what: messages.timeout({ server: serverName(error) }),
-    why: null,
-    next: lastData(context) ?? messages.timeoutNextStep(),
+    summary: messages.timeout({ server: serverName(error) }),
+    cause: null,
+    nextStep: describeLastData(context) ?? messages.timeoutNextStep(),
     actions: [testAction],
   }),
   connectionRefused: (error) => ({
-    what: messages.connectionRefused({ server: serverName(error) }),
-    why: null,
-    next: messages.connectionRefusedNextStep(),
+    summary: messages.connectionRefused({ server: serverName(error) }),
+    cause: null,
+    nextStep: messages.connectionRefusedNextStep(),
     actions: [testAction, editAction],
   }),
   connectionReset: (error, context) => ({
-    what: messages.connectionReset({ server: serverName(error) }),
-    why: null,
-    next: lastData(context) ?? messages.connectionResetNextStep(),
+    summary: messages.connectionReset({ server: serverName(error) }),
+    cause: null,
+    nextStep: describeLastData(context) ?? messages.connectionResetNextStep(),
     actions: [testAction],
   }),
   hostNotFound: ({ endpoint }) => ({
-    what:
+    summary:
       endpoint === null
         ? messages.unnamedHostNotFound()
         : messages.hostNotFound({ endpoint: plainText(endpoint, 80) }),
-    why: null,
-    next: messages.hostNotFoundNextStep(),
+    cause: null,
+    nextStep: messages.hostNotFoundNextStep(),
     actions: [editAction, testAction],
   }),
   unreachable: (error) => ({
-    what: messages.unreachable({ server: serverName(error) }),
-    why: quoted(error),
-    next: messages.unreachableNextStep(),
+    summary: messages.unreachable({ server: serverName(error) }),
+    cause: quoted(error),
+    nextStep: messages.unreachableNextStep(),
     actions: [testAction],
   }),
   tlsUntrusted: (error) => ({
-    what: messages.certificateUntrusted(),
-    why: join(describeCertificate(error.certificate), quoted(error), messages.nothingSent()),
-    next: messages.certificateUntrustedNextStep(),
+    summary: messages.certificateUntrusted(),
+    cause: join(describeCertificate(error.certificate), quoted(error), messages.nothingSent()),
+    nextStep: messages.certificateUntrustedNextStep(),
     actions: [reviewCertificateAction, [messages.disableVerifyButton(), 'disableVerify']],
-    atEndpoint: true,
+    includesEndpoint: true,
   }),
   tlsFingerprintMismatch: (error) => ({
-    what: messages.certificateChanged(),
-    why: join(describeFingerprints(error), messages.keyNotSent()),
-    next: messages.certificateChangedNextStep(),
+    summary: messages.certificateChanged(),
+    cause: join(describeFingerprints(error), messages.keyNotSent()),
+    nextStep: messages.certificateChangedNextStep(),
     actions: [reviewCertificateAction],
-    atEndpoint: true,
+    includesEndpoint: true,
   }),
   tlsToPlainPort: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: messages.nodePortNotHttps({ port: portName(error) }),
-          why: messages.nothingSent(),
-          next: messages.correctNodeAddress(),
+          summary: messages.nodePortNotHttps({ port: portName(error) }),
+          cause: messages.nothingSent(),
+          nextStep: messages.correctNodeAddress(),
           actions: [editAction],
         }
       : {
-          what: messages.portNotHttps({ port: portName(error) }),
-          why: messages.noDataLoaded(),
-          next: messages.portNotHttpsNextStep(),
+          summary: messages.portNotHttps({ port: portName(error) }),
+          cause: messages.noDataLoaded(),
+          nextStep: messages.portNotHttpsNextStep(),
           actions: [[messages.disableHttpsButton(), 'disableHttps'], editAction],
         },
   plainToTlsPort: (error, _context, isCluster) => ({
-    what: (isCluster ? messages.nodePortRequiresHttps : messages.portRequiresHttps)({
+    summary: (isCluster ? messages.nodePortRequiresHttps : messages.portRequiresHttps)({
       port: portName(error),
     }),
-    why: messages.noDataLoaded(),
-    next: isCluster ? messages.correctNodeAddress() : messages.portRequiresHttpsNextStep(),
+    cause: messages.noDataLoaded(),
+    nextStep: isCluster ? messages.correctNodeAddress() : messages.portRequiresHttpsNextStep(),
     actions: isCluster ? [editAction] : [[messages.enableHttpsButton(), 'enableHttps'], editAction],
   }),
   tlsTooOld: (error) => ({
-    what: messages.tlsTooOld(),
-    why: join(quoted(error), messages.nothingSent()),
-    next: messages.tlsTooOldNextStep(),
+    summary: messages.tlsTooOld(),
+    cause: join(quoted(error), messages.nothingSent()),
+    nextStep: messages.tlsTooOldNextStep(),
     actions: [testAction],
-    atEndpoint: true,
+    includesEndpoint: true,
   }),
   tlsHandshake: (error) => ({
-    what: messages.tlsHandshake(),
-    why: join(quoted(error), messages.nothingSent()),
-    next: messages.tlsHandshakeNextStep(),
+    summary: messages.tlsHandshake(),
+    cause: join(quoted(error), messages.nothingSent()),
+    nextStep: messages.tlsHandshakeNextStep(),
     actions: [testAction, editAction],
-    atEndpoint: true,
+    includesEndpoint: true,
   }),
   unauthorized: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: messages.tokenRejected(),
-          why: quoted(error),
-          next: messages.tokenRejectedNextStep(),
+          summary: messages.tokenRejected(),
+          cause: quoted(error),
+          nextStep: messages.tokenRejectedNextStep(),
           actions: [updateKeyAction],
         }
       : {
-          what: messages.keyRejected(),
-          why: error.httpStatus === 429 ? messages.keyRejectedRepeatedly() : messages.pollingStopped(),
-          next: messages.keyRejectedNextStep(),
+          summary: messages.keyRejected(),
+          cause: error.httpStatus === 429 ? messages.keyRejectedRepeatedly() : messages.pollingStopped(),
+          nextStep: messages.keyRejectedNextStep(),
           actions: [updateKeyAction],
         },
   forbidden: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: messages.tokenForbidden(),
-          why: quoted(error) ?? messages.missingPrivilege(),
-          next: messages.tokenForbiddenNextStep(),
+          summary: messages.tokenForbidden(),
+          cause: quoted(error) ?? messages.missingPrivilege(),
+          nextStep: messages.tokenForbiddenNextStep(),
           actions: [testAction],
         }
       : {
-          what: messages.keyForbidden(),
-          why: quoted(error),
-          next: messages.keyForbiddenNextStep(),
+          summary: messages.keyForbidden(),
+          cause: quoted(error),
+          nextStep: messages.keyForbiddenNextStep(),
           actions: [updateKeyAction],
         },
   rateLimited: (error, context) => ({
-    what: messages.rateLimited(),
-    why: describeRetry(messages.pollingResumes, error, context),
-    next: [...describeDataAge(context), messages.rateLimitedNextStep()].join(' '),
+    summary: messages.rateLimited(),
+    cause: describeRetry(messages.pollingResumes, error, context),
+    nextStep: [...describeDataAge(context), messages.rateLimitedNextStep()].join(' '),
     actions: [],
   }),
   lockedOut: (error, context) => ({
-    what: messages.lockedOut(),
-    why: describeRetry(messages.lockoutEnds, error, context),
-    next: messages.lockedOutNextStep(),
+    summary: messages.lockedOut(),
+    cause: describeRetry(messages.lockoutEnds, error, context),
+    nextStep: messages.lockedOutNextStep(),
     actions: [updateKeyAction],
   }),
   unsupported: (_error, context) => ({
-    what: describeMissingRoute(context),
-    why: messages.haRequiresVersion({ version: haRoutesFloor }),
-    next: messages.updateServer({ version: haRoutesFloor }),
+    summary: describeMissingRoute(context),
+    cause: messages.haRequiresVersion({ version: haRoutesFloor }),
+    nextStep: messages.updateServer({ version: haRoutesFloor }),
     actions: [testAction],
   }),
   nodeUnreachable: (error) => ({
-    what: messages.nodeUnreachable(),
-    why: quoted(error) ?? messages.otherDataCurrent(),
-    next: messages.nodeUnreachableNextStep(),
+    summary: messages.nodeUnreachable(),
+    cause: quoted(error) ?? messages.otherDataCurrent(),
+    nextStep: messages.nodeUnreachableNextStep(),
     actions: [],
   }),
   httpError: (error) => ({
-    what:
+    summary:
       error.httpStatus === null
         ? messages.httpError()
         : messages.httpErrorWithStatus({ status: error.httpStatus }),
-    why: quoted(error),
-    next: messages.httpErrorNextStep(),
+    cause: quoted(error),
+    nextStep: messages.httpErrorNextStep(),
     actions: [],
   }),
   redirected: (error) => ({
-    what: messages.redirected(),
-    why: join(quoted(error), messages.keyNotForwarded()),
-    next: messages.correctAddress(),
+    summary: messages.redirected(),
+    cause: join(quoted(error), messages.keyNotForwarded()),
+    nextStep: messages.correctAddress(),
     actions: [editAction],
   }),
   htmlInsteadOfJson: (error) => ({
-    what: messages.htmlResponse(),
-    why: join(quoted(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
-    next: messages.correctAddress(),
+    summary: messages.htmlResponse(),
+    cause: join(quoted(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
+    nextStep: messages.correctAddress(),
     actions: [editAction],
   }),
   invalidJson: (error) => ({
-    what: messages.invalidJson(),
-    why: quoted(error) ?? messages.invalidJsonCause(),
-    next: messages.checkAggregatorAddress(),
+    summary: messages.invalidJson(),
+    cause: quoted(error) ?? messages.invalidJsonCause(),
+    nextStep: messages.checkAggregatorAddress(),
     actions: [editAction],
   }),
   unexpectedShape: (error) => ({
-    what: messages.unexpectedResponse(),
-    why: quoted(error) ?? messages.unexpectedResponseCause(),
-    next: messages.unexpectedResponseNextStep(),
+    summary: messages.unexpectedResponse(),
+    cause: quoted(error) ?? messages.unexpectedResponseCause(),
+    nextStep: messages.unexpectedResponseNextStep(),
     actions: [testAction],
   }),
   bodyTooLarge: (error) => ({
-    what: messages.responseTooLarge(),
-    why: quoted(error),
-    next: messages.checkAggregatorAddress(),
+    summary: messages.responseTooLarge(),
+    cause: quoted(error),
+    nextStep: messages.checkAggregatorAddress(),
     actions: [editAction],
   }),
   secretUnavailable: (error) => ({
-    what: messages.keyUnavailable(),
-    why: join(quoted(error), messages.nothingSent()),
-    next: messages.keyUnavailableNextStep(),
+    summary: messages.keyUnavailable(),
+    cause: join(quoted(error), messages.nothingSent()),
+    nextStep: messages.keyUnavailableNextStep(),
     actions: [updateKeyAction],
   }),
-  cancelled: () => ({ what: messages.canceled(), why: null, next: messages.canceledNextStep(), actions: [] }),
+  cancelled: () => ({ summary: messages.canceled(), cause: null, nextStep: messages.canceledNextStep(), actions: [] }),
   internal: (error) => ({
-    what: messages.internal(),
-    why: quoted(error),
-    next: messages.internalNextStep(),
+    summary: messages.internal(),
+    cause: quoted(error),
+    nextStep: messages.internalNextStep(),
     actions: [],
   }),
   unknown: (error) => ({
-    what: messages.unknown(),
-    why: quoted(error),
-    next: messages.unknownNextStep(),
+    summary: messages.unknown(),
+    cause: quoted(error),
+    nextStep: messages.unknownNextStep(),
     actions: [],
   }),
 };
@@ -334,7 +334,7 @@ function portName({ endpoint }: FleetError): string {
   return number === undefined ? messages.unnamedPort() : messages.port({ number });
 }
 
-function lastData({ dataFromMs }: ErrorContext): string | null {
+function describeLastData({ dataFromMs }: ErrorContext): string | null {
   return dataFromMs == null ? null : messages.showingDataFrom({ time: clockText(dataFromMs) });
 }
 

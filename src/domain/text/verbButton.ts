@@ -8,7 +8,7 @@ import { operationLabels } from './verbWords.ts';
  * confirmation.
  */
 export function operationButton(verb: OperationName, ids: readonly string[], off: string | null = null): ActionButton {
-  const { title, stops } = operationLabels[verb];
+  const { title, warning: stops } = operationLabels[verb];
   return {
     label: stops === null ? title : `${title}…`,
     action: { kind: 'operate', verb, ids: [...ids] },

@@ -3,13 +3,13 @@ export interface OperationLabels {
   /** The title of its command and button: "Shut Down". */
   readonly title: string;
   /** The start of its progress notification, which is followed by the target: "Shutting down". */
-  readonly doing: string;
+  readonly progressTitle: string;
   readonly icon: string;
   readonly command: `proxbox.${'guest' | 'node' | 'ha'}.${string}`;
   /** The disruption that it causes; `null` if there is none, in which case it needs no confirmation. */
-  readonly stops: string | null;
+  readonly warning: string | null;
   /** The kind of target, unless it is a guest or a node. */
-  readonly on?: 'HA' | 'rule' | 'group';
+  readonly targetKind?: 'HA' | 'rule' | 'group';
   /** Whether it can be canceled while it is running. */
   readonly isCancellable?: boolean;
 }

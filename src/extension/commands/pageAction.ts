@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
-import { taskAt } from '../../domain/model/taskAddress.ts';
+import { taskAddressOf } from '../../domain/model/taskAddress.ts';
 import { operationLabels } from '../../domain/text/verbWords.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
@@ -61,7 +61,7 @@ const commands = {
 } as const satisfies Partial<Record<PageAction['kind'], string>>;
 
 async function openTaskLog({ id, upid }: Extract<PageAction, { kind: 'taskLog' }>): Promise<void> {
-  const address = taskAt(id, upid);
+  const address = taskAddressOf(id, upid);
   if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
 }
 

@@ -1,5 +1,5 @@
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../domain/text/verbWords.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../ui/tree/treeFilter.ts';
@@ -74,7 +74,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.view.openLog', () => services.channel.show(true));
   on('proxbox.cluster.openHaStatus', async (argument) => {
     const id = knownRecordId(model, argument);
-    await pages.open('proxbox.haStatus', (id === null ? undefined : model.clusterIdOf(id)) ?? everyCluster);
+    await pages.open('proxbox.haStatus', (id === null ? undefined : model.clusterIdOf(id)) ?? allClusters);
   });
   on('proxbox.cluster.copySummary', async (argument) =>
     (await import('./row/copyRow.ts')).copyClusterSummary(services, argument),
@@ -91,7 +91,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.cluster.capacity', async (argument) => {
     const id = knownRecordId(model, argument);
     const place = id === null || model.storage(id) !== undefined ? id : model.clusterIdOf(id);
-    await pages.open('proxbox.capacity', place ?? everyCluster);
+    await pages.open('proxbox.capacity', place ?? allClusters);
   });
   on('proxbox.cluster.failedTasks', async (argument) => {
     const id = knownRecordId(model, argument);

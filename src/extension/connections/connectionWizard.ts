@@ -287,7 +287,7 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
       error,
     };
   }
-  const { who, what, why, next } = explainFleetError(error, { connectionName, clusterName: failed?.name });
+  const { source: who, summary: what, cause: why, nextStep: next } = explainFleetError(error, { connectionName, clusterName: failed?.name });
   return { what: `${who}: ${what}`, more: why === null ? next : `${why} ${next}`, error };
 }
 

@@ -34,7 +34,7 @@ export class WriteViews implements Disposable {
             id: setting.id,
             name: setting.name,
             intent,
-            nameCluster: (key) => clusterNameByKey(services.model, setting.id, key),
+            clusterNameOf: (key) => clusterNameByKey(services.model, setting.id, key),
             isLive: connection.state.kind === 'live' && connection.capabilities?.fleet === true,
           })),
       }),

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
+import { FindingsMonitor } from '../../domain/prediction/findingsWatch.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/pictureOf.ts';
 import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
 import { alarmProblems, type Problem, type ProblemRange, problemsOf } from '../../ui/checks/problems.ts';
@@ -43,21 +43,21 @@ export class FindingProblems implements Disposable {
     string,
     { readonly uri: vscode.Uri; readonly text: string | null; readonly alarms: string }
   >();
-  readonly #watch: FindingsWatch;
+  readonly #watch: FindingsMonitor;
 
   /** @param announce notifies VS Code that a document's content has changed. */
   constructor(services: Services, announce: (uri: vscode.Uri) => void) {
     this.#services = services;
     this.#announce = announce;
     const { model } = services;
-    this.#watch = this.#owned.add(new FindingsWatch(model, systemClock, disarmedLimitMs));
+    this.#watch = this.#owned.add(new FindingsMonitor(model, systemClock, disarmedLimitMs));
     this.#owned.add(toDisposable(() => this.#collection.dispose()));
     this.#owned.add(this.#watch.onDidCheck((clusterId) => this.#publish(clusterId)));
     this.#owned.add(
       model.onDidChange(({ changed, connections, removed }) => {
         if (connections.size > 0 || removed.size > 0) this.#followConnections();
         for (const [clusterId, { alarms }] of this.#published)
-          if (changed.has(clusterId) && alarms !== signatureOf(model.alarms.of(clusterId)))
+          if (changed.has(clusterId) && alarms !== signatureOf(model.alarms.forCluster(clusterId)))
             this.#renewAlarms(clusterId);
       }),
     );
@@ -95,7 +95,7 @@ export class FindingProblems implements Disposable {
     if (before !== undefined && before.uri.toString() !== uri.toString()) this.#collection.delete(before.uri);
     // The text is long for a large cluster, so build it only if it is open or has diagnostics.
     const isOpen = vscode.workspace.textDocuments.some((known) => known.uri.toString() === uri.toString());
-    const alarms = model.alarms.of(clusterId);
+    const alarms = model.alarms.forCluster(clusterId);
     const isNeeded = findings.length + alarms.length > 0 || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;
     this.#published.set(clusterId, { uri, text: document?.text ?? null, alarms: signatureOf(alarms) });
@@ -135,7 +135,7 @@ export class FindingProblems implements Disposable {
 
 /** Returns a value that changes when an alarm is added, removed or changed, but not as its duration grows. */
 function signatureOf(alarms: readonly Alarm[]): string {
-  return alarms.map(({ id, meaning }) => `${id} ${meaning}`).join('\n');
+  return alarms.map(({ id, explanation: meaning }) => `${id} ${meaning}`).join('\n');
 }
 
 /** A connection is paused while no view needs its data, so its findings would be out of date. */

@@ -40,10 +40,10 @@ export class NotificationFeature implements Disposable {
       model: this.#services.model,
       clock: systemClock,
       settings: notificationSettings,
-      isWatched,
+      isPageVisible: isWatched,
       tell: (notification: Notification) => void showNotification(this.#services.logger, notification),
     };
     const watch = this.#owned.add(new NoticeWatch(options));
-    this.#owned.add(tellAtStart({ ...options, isWatched: (id) => isWatched(id) || watch.hasReported(id) }));
+    this.#owned.add(tellAtStart({ ...options, isPageVisible: (id) => isWatched(id) || watch.hasReported(id) }));
   }
 }

@@ -6,7 +6,7 @@ const minuteMs = 60_000;
 
 /** The notification settings, read on each access. Invalid values fall back to the default. */
 export const notificationSettings: NotificationSettings = {
-  isOn: (kind) => userValue(`notifications.${kind}`) !== false,
+  isEnabled: (kind) => userValue(`notifications.${kind}`) !== false,
   get stuckAfterMs() {
     return minutes('stuckAfterMinutes', 3) * minuteMs;
   },

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import { routes } from '../../contract/routes.ts';
-import { errorSentence } from '../../domain/text/errorText.ts';
+import { formatFleetError } from '../../domain/text/errorText.ts';
 import { type ComparedSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';
@@ -39,9 +39,9 @@ export async function readSnapshotDocument(services: Services, { query }: vscode
   try {
     const { config, error } = await readSide(active, side);
     if (config !== null) return sideText(config);
-    return `# ${error === null ? virtualDocumentMessages.configNotReported() : errorSentence(error, { connectionName })}\n`;
+    return `# ${error === null ? virtualDocumentMessages.configNotReported() : formatFleetError(error, { connectionName })}\n`;
   } catch (error) {
-    return `# ${errorSentence(toFleetError(error), { connectionName })}\n`;
+    return `# ${formatFleetError(toFleetError(error), { connectionName })}\n`;
   }
 }
 

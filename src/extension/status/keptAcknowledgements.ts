@@ -12,7 +12,7 @@ export function keepAcknowledgements({ model, userState, registry, logger }: Ser
   const { acknowledgements } = model.alarms;
   const owned = new DisposableStore();
   acknowledgements.restore(userState.get(stateKey), systemClock.now());
-  owned.add(acknowledgements.onDidKeep((stored) => void userState.update(stateKey, stored)));
+  owned.add(acknowledgements.onDidRequestSave((stored) => void userState.update(stateKey, stored)));
   owned.add(
     acknowledgements.onDidEnd(({ connectionId, cluster, ...ended }) => {
       const reported = registry.active.get(connectionId)?.intent.endAcknowledgement(cluster, ended);

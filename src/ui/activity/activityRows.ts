@@ -4,7 +4,7 @@ import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { itemStatus } from '../changes/itemStanding.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
@@ -61,7 +61,7 @@ export function activityRows(
 function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListRow {
   const { connectionId } = snapshot;
   const state = runState(run);
-  const cluster = plainText(snapshot.nameCluster(run.cluster ?? ''), 60);
+  const cluster = plainText(snapshot.clusterNameOf(run.cluster ?? ''), 60);
   const count = run.results.length;
   const operation = operateTitle(run);
   const label =
@@ -75,7 +75,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       : run.state === 'done'
         ? commonMessages.ago({ age: formatAge(nowMs - startMs) })
         : formatDuration(Math.max(0, nowMs - startMs));
-  const description = [state.label, time, activityMessages.byActor({ actor: nameOf(run.actor) })]
+  const description = [state.label, time, activityMessages.byActor({ actor: actorName(run.actor) })]
     .filter((part) => part !== '')
     .join(' · ');
   return {
@@ -132,7 +132,7 @@ function journalRow(
     contextValue: 'journal',
     isOpen: false,
     open: null,
-    children: entries.map(({ snapshot: { connectionId, nameCluster }, entry }): ListRow => {
+    children: entries.map(({ snapshot: { connectionId, clusterNameOf: nameCluster }, entry }): ListRow => {
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
       const age =
@@ -143,7 +143,7 @@ function journalRow(
         ...entry,
         cluster: entry.cluster && nameCluster(entry.cluster),
       });
-      const description = [state.label, activityMessages.byActor({ actor: nameOf(entry.actor) }), age]
+      const description = [state.label, activityMessages.byActor({ actor: actorName(entry.actor) }), age]
         .filter((part) => part !== '')
         .join(' · ');
       return {

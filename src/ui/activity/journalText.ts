@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalDeed, journalState } from './journalStates.ts';
 
@@ -28,7 +28,7 @@ export function journalText({ connectionName, entries, isCut }: JournalInput): s
 
 function entryLines(entry: AuditEntry): string[] {
   const at = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
-  const line = [at, `#${entry.seq}`, journalState(entry).label, nameOf(entry.actor), journalDeed(entry)].join(
+  const line = [at, `#${entry.seq}`, journalState(entry).label, actorName(entry.actor), journalDeed(entry)].join(
     '  ',
   );
   const message = plainText(entry.message ?? '', 300);

@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { dataLossWarning, withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
@@ -47,7 +47,7 @@ export function requestedByText(
   { requested_by: requester, created_at: createdAtS }: DeletionRequest,
   serverNowMs: number,
 ): string {
-  const user = nameOf(requester);
+  const user = actorName(requester);
   return createdAtS === null
     ? requestPageMessages.requestedBy({ user })
     : requestPageMessages.requestedByAgo({ user, age: formatAge(serverNowMs - createdAtS * 1000) });

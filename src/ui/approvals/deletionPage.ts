@@ -7,7 +7,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import { operationButton } from '../../domain/text/verbButton.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
@@ -301,7 +301,7 @@ function whyOff(allowance: ActionPermission | undefined): string | null {
 
 function fourEyesState(me: Me | null): StateView {
   if (me === null) return notReportedState(requestPageMessages.identityNotReported());
-  const user = nameOf(me.actor);
+  const user = actorName(me.actor);
   const identity = me.permissions.includes('authorize_deletion_request')
     ? requestPageMessages.youCanApprove({ user })
     : requestPageMessages.youCannotApprove({ user });
@@ -334,10 +334,10 @@ const stepLabels: Readonly<Record<Exclude<DeletionRequest['state'], 'succeeded'>
 /** Names the creator of the user's API key if that is a different user, because the creator could have used the key. */
 function stepWithUser(step: string, actor: string | null, keyCreator: string | null): string {
   if (actor === null) return step;
-  const user = nameOf(actor);
+  const user = actorName(actor);
   return keyCreator === null || keyCreator === actor
     ? requestPageMessages.stepByUser({ step, user })
-    : requestPageMessages.stepByUserWithKey({ step, user, creator: nameOf(keyCreator) });
+    : requestPageMessages.stepByUserWithKey({ step, user, creator: actorName(keyCreator) });
 }
 
 function historyLines(request: DeletionRequest, clockOffsetMs: number): Line[] {

@@ -2,7 +2,7 @@ import { formatAge, roughDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
@@ -111,7 +111,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
   const rows: ListRow[] = [];
   if (me !== null) {
     const may = me.permissions.includes('authorize_deletion_request');
-    const user = nameOf(me.actor);
+    const user = actorName(me.actor);
     const label = may ? approvalViewMessages.approver({ user }) : approvalViewMessages.nonApprover({ user });
     const state = me.four_eyes
       ? stateView(
@@ -198,12 +198,12 @@ function heading(id: GroupId, title: string, isOpen: boolean, children: readonly
 function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
-  const cluster = plainText(snapshot.nameCluster(request.cluster ?? ''), 60);
+  const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);
-  const user = nameOf(request.requested_by);
+  const user = actorName(request.requested_by);
   const parts = [
     request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
     cluster,

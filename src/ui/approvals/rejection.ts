@@ -1,5 +1,5 @@
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { actionMessagesOf } from '../changes/requestWords.ts';
@@ -16,7 +16,7 @@ export function rejectionQuestion(requests: readonly DeletionRequest[]): {
   readonly prompt: string;
 } {
   const guests = requests.map(guestLabel);
-  const requesters = [...new Set(requests.map(({ requested_by: requester }) => nameOf(requester)))];
+  const requesters = [...new Set(requests.map(({ requested_by: requester }) => actorName(requester)))];
   const prompt = approvalViewMessages.rejectPrompt({ requesters: requesters.join(', ') });
   const [first] = requests;
   if (requests.length === 1 && first !== undefined)

@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/noticeKinds.ts';
-import { linkFree } from '../../domain/notifications/noticeWords.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { withoutLinks } from '../../domain/notifications/noticeWords.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
@@ -23,20 +23,20 @@ interface Seen {
  * first check, or after the identity changes, appear only in the badge.
  */
 export class RequestNotifier {
-  readonly #settings: Pick<NotificationSettings, 'isOn'>;
+  readonly #settings: Pick<NotificationSettings, 'isEnabled'>;
   readonly #seen = new Map<string, Seen>();
 
-  constructor(settings: Pick<NotificationSettings, 'isOn'>) {
+  constructor(settings: Pick<NotificationSettings, 'isEnabled'>) {
     this.#settings = settings;
   }
 
   /** Returns the notifications for everything that has changed since the previous check. */
   check(snapshots: readonly ChangesSnapshot[]): Notification[] {
     const notifications = snapshots.flatMap((snapshot) => this.#notificationsFor(snapshot));
-    return this.#settings.isOn('deletion') ? notifications : [];
+    return this.#settings.isEnabled('deletion') ? notifications : [];
   }
 
-  #notificationsFor({ connectionId, nameCluster, me, requests, readAtMs }: ChangesSnapshot): Notification[] {
+  #notificationsFor({ connectionId, clusterNameOf: nameCluster, me, requests, readAtMs }: ChangesSnapshot): Notification[] {
     if (me === null || readAtMs === null) return [];
     const before = this.#seen.get(connectionId);
     this.#seen.set(connectionId, {
@@ -47,7 +47,7 @@ export class RequestNotifier {
     const toNotification = (text: string, request: DeletionRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
-      text: linkFree(text),
+      text: withoutLinks(text),
       buttons: [
         {
           label: approvalViewMessages.review(),
@@ -55,7 +55,7 @@ export class RequestNotifier {
           argument: `request/${connectionId}/${request.id}`,
         },
       ],
-      holds: () => this.#seen.get(connectionId)?.states.get(request.id) === request.state,
+      isRelevant: () => this.#seen.get(connectionId)?.states.get(request.id) === request.state,
     });
     const shown = (request: DeletionRequest): DeletionRequest => ({
       ...request,
@@ -84,7 +84,7 @@ export class RequestNotifier {
 function requestedText(request: DeletionRequest, otherCount: number): string {
   const guest = withSnapshot(guestLabel(request), request);
   return [
-    actionMessagesOf(request).requested({ requester: nameOf(request.requested_by), guest }),
+    actionMessagesOf(request).requested({ requester: actorName(request.requested_by), guest }),
     ...(request.reason === null
       ? []
       : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
@@ -99,10 +99,10 @@ function decidedText(request: DeletionRequest): string {
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
     return approvalViewMessages.yourRequestExpired(subject);
   if (request.state === 'approved')
-    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: nameOf(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
+    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: actorName(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
   return approvalViewMessages.yourRequestRejected({
     ...subject,
-    user: nameOf(deciderOf(request)),
+    user: actorName(deciderOf(request)),
     reason: plainText(request.reject_reason ?? requestStateMessages.noReason(), 120),
   });
 }

@@ -3,7 +3,7 @@ import type { FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { banner } from '../../domain/alarms/bannerParts.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isNodeLost } from '../../domain/states/nodeStates.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';
@@ -26,11 +26,11 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
     const { error, endpointId, url } = endpoint;
     if (error === null || transportErrorCodes.has(error.code) || isOfLostNode(model, entry, endpoint)) return [];
     if (error.sinceMs !== null && serverMs - error.sinceMs < briefMs) return [];
-    const { what, why, next, buttons } = explainFleetError(error, {
+    const { summary: what, cause: why, nextStep: next, buttons } = explainFleetError(error, {
       connectionName: entry.connection.name,
       clusterName: name,
       connectionId: entry.connection.id,
-      hasServer: entry.connection.kind === 'aggregator',
+      isOnAggregator: entry.connection.kind === 'aggregator',
     });
     const who = `${nameText(name)}/${nameText(url.replace(/^https?:\/\//, ''))}`;
     return [
@@ -51,7 +51,7 @@ function isOfLostNode(model: FleetModel, entry: ClusterEntry, { node, url }: Clu
   return [...model.index(entry.id).ids.node].some((id) => {
     const member = model.node(id);
     return (
-      member !== undefined && (member.name === node || member.ip === host) && isNodeLost(member) === true
+      member !== undefined && (member.name === node || member.ip === host) && isNodeOffline(member) === true
     );
   });
 }

@@ -5,7 +5,7 @@ import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { unreadParts } from '../../domain/model/unreadParts.ts';
+import { describeMissingSections } from '../../domain/model/unreadParts.ts';
 import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
 import { whyOff } from '../operations/whyOff.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -31,7 +31,7 @@ export function alarmBanners(
     return reasonsOnce(
       alarms
         .filter(
-          ({ kind, about, guests }) =>
+          ({ kind, recordId: about, guests }) =>
             alarmKind(kind).scope === 'cluster' || about === ownId || guests.some(({ id }) => id === ownId),
         )
         .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
@@ -43,7 +43,7 @@ export function alarmBanners(
   const isKnown = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
-    unreadParts(record).length === 0;
+    describeMissingSections(record).length === 0;
   const isWhole = !isFleet || model.connections.every(({ connection }) => connection.state.kind === 'live');
   return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(persistent[0])] : persistent;
 }
@@ -65,7 +65,7 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
   const split = new Set(
     alarms
       .filter(
-        ({ kind, cost, acknowledged }) => kind === 'splitView' && cost !== null && acknowledged === null,
+        ({ kind, impact: cost, acknowledged }) => kind === 'splitView' && cost !== null && acknowledged === null,
       )
       .map(({ clusterId }) => clusterId),
   );
@@ -102,9 +102,9 @@ function reasonsOnce(banners: readonly Banner[]): Banner[] {
  * @param includeCluster whether to name the cluster; a single-cluster page already has the name in its title.
  */
 export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): Banner {
-  const { id, tone, icon, sinceMs, meaning, nextStep, guests, actions, acknowledged } = alarm;
+  const { id, tone, icon, sinceMs, explanation: meaning, nextStep, guests, actions, acknowledged } = alarm;
   // The guest that the alarm is about already appears in the headline and has a button.
-  const named = guests.filter((guest) => guest.id !== alarm.about).slice(0, maxNamedGuests);
+  const named = guests.filter((guest) => guest.id !== alarm.recordId).slice(0, maxNamedGuests);
   const by =
     acknowledged === null
       ? ''
@@ -117,7 +117,7 @@ export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): B
     tone: acknowledged === null ? tone : 'calm',
     icon,
     what: withCluster(staticHeadline(alarm)),
-    ...(sinceMs === null ? {} : { timedWhat: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
+    ...(sinceMs === null ? {} : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
     why: `${meaning}${by}`,
     guests: {
       named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),

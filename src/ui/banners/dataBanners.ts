@@ -31,7 +31,7 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
         connectionName: entry.connection.name,
         clusterName: entry.record.name,
         connectionId: entry.connection.id,
-        hasServer,
+        isOnAggregator: hasServer,
       });
       banners.push(
         banner(
@@ -39,10 +39,10 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           `endpoint/${endpoint.endpointId}/${error.code}`,
           'fail',
           'shield',
-          `${who}: ${text.what}`,
+          `${who}: ${text.summary}`,
           {
-            why: text.why,
-            next: text.next,
+            why: text.cause,
+            next: text.nextStep,
             buttons: text.buttons,
           },
         ),
@@ -106,11 +106,11 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
       connectionName: entry.connection.name,
       clusterName: entry.record.name,
       connectionId: entry.connection.id,
-      hasServer: entry.connection.kind === 'aggregator',
+      isOnAggregator: entry.connection.kind === 'aggregator',
     });
-    return banner(entry, `section/${code}`, 'warn', 'warning', `${name}: ${text.what}`, {
-      why: joinSentences(bannerMessages.missingSections({ sections: parts.join(', ') }), text.why),
-      next: text.next,
+    return banner(entry, `section/${code}`, 'warn', 'warning', `${name}: ${text.summary}`, {
+      why: joinSentences(bannerMessages.missingSections({ sections: parts.join(', ') }), text.cause),
+      next: text.nextStep,
       buttons: text.buttons,
     });
   });

@@ -3,7 +3,7 @@ import { banner } from '../../domain/alarms/bannerParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { isNodeLost, isUnseenByHa } from '../../domain/states/nodeStates.ts';
+import { isNodeOffline, isRejoiningHa } from '../../domain/states/nodeStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -14,8 +14,8 @@ export function migrationBanners(model: FleetModel, entry: ClusterEntry, context
     const node = model.node(id);
     if (node === undefined) return [];
     const name = nameText(node.name);
-    if (isNodeLost(node) === true) return [bannerMessages.blockerOffline({ node: name })];
-    if (isUnseenByHa(node)) return [bannerMessages.blockerUnseen({ node: name })];
+    if (isNodeOffline(node) === true) return [bannerMessages.blockerOffline({ node: name })];
+    if (isRejoiningHa(node)) return [bannerMessages.blockerUnseen({ node: name })];
     const lrm = node.lrm?.state ?? null;
     if (node.haState === 'maintenance' || lrm === 'maintenance')
       return [bannerMessages.blockerMaintenance({ node: name })];

@@ -1,5 +1,5 @@
 import type { PageInput } from '../../contract/page.ts';
-import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import { leadingBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
@@ -11,11 +11,11 @@ import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
 import { openStoragePage } from './storagePage.ts';
 
-/** Opens the Capacity page for one cluster or for {@link everyCluster}, or the storage page for a storage id. */
+/** Opens the Capacity page for one cluster or for {@link allClusters}, or the storage page for a storage id. */
 export function openCapacityPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   return about.startsWith('storage:')
     ? openStoragePage(about, surroundings)
-    : new CapacityPage(about === '' ? everyCluster : about, surroundings);
+    : new CapacityPage(about === '' ? allClusters : about, surroundings);
 }
 
 class CapacityPage extends BasePage implements ConsolePage {
@@ -29,9 +29,9 @@ class CapacityPage extends BasePage implements ConsolePage {
     const { model, clock } = surroundings;
     this.#surroundings = surroundings;
     this.#selected = selected;
-    const entries = () => shownClusters(model, this.#selected);
+    const entries = () => selectedClusters(model, this.#selected);
     this.#clusters = new ListedTable(() => clusterTable(model, entries(), clock.now()));
-    this.#storages = new ListedTable(() => storageTable(model, entries(), this.#selected === everyCluster));
+    this.#storages = new ListedTable(() => storageTable(model, entries(), this.#selected === allClusters));
     this.owned.add(model.onDidChange(() => this.changed.fire()));
   }
 

@@ -5,14 +5,14 @@ import {
   clusterCapacity,
   cpuText,
   ratioOf,
-  roomText,
-  type Share,
+  freeCapacityText,
+  type Usage,
 } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
-import { freeText } from '../../domain/states/storageStates.ts';
+import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { missingRightFor, describeMissingPrivilege, whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
@@ -58,10 +58,10 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
     cells: {
       cluster: { text: name, action: { kind: 'open', id: entry.id } },
       memory: freeCell(memory),
-      memoryUse: useCell(memory, roomText(memory)),
+      memoryUse: useCell(memory, freeCapacityText(memory)),
       cpu: useCell(cpu, cpuText(cpu)),
       storage: hidden === null ? freeCell(storage) : unknownCell(hidden),
-      storageUse: hidden === null ? useCell(storage, roomText(storage)) : unknownCell(hidden),
+      storageUse: hidden === null ? useCell(storage, freeCapacityText(storage)) : unknownCell(hidden),
     },
     open: { kind: 'open', id: entry.id },
     problem: tone === 'fail' || tone === 'warn',
@@ -70,14 +70,14 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
 }
 
 /** Returns a cell for free space. The sort key is negated because tables sort in descending order by default. */
-function freeCell(share: Share | null): Cell {
-  const text = roomText(share);
+function freeCell(share: Usage | null): Cell {
+  const text = freeCapacityText(share);
   return share === null || text === null
     ? unknownCell(capacityMessages.valueNotReported())
     : { text: formatBytes(share.max - share.used), hint: text, sort: share.used - share.max };
 }
 
-function useCell(share: Share | null, hint: string | null): Cell {
+function useCell(share: Usage | null, hint: string | null): Cell {
   return ratioCell(share === null ? null : ratioOf(share), hint);
 }
 
@@ -139,7 +139,7 @@ function storageRow(model: FleetModel, id: string, cluster: string): TableRow | 
   const node = storage.node === null ? capacityMessages.shared() : nameText(storage.node);
   const type = nameText(storage.type ?? commonMessages.notReported());
   const content = storage.content.map(nameText).join(', ');
-  const free = freeText(storage);
+  const free = formatFreeSpace(storage);
   const freeBytes =
     storage.maxBytes === null || storage.usedRatio === null
       ? null

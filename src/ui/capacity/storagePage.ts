@@ -255,6 +255,6 @@ function growthBlock(
 }
 
 function unread(error: FleetError): string {
-  const { what, why } = explainFleetError(error, ofProxmox);
+  const { summary: what, cause: why } = explainFleetError(error, ofProxmox);
   return capacityMessages.loadFailed({ error: joinSentences(what, why) });
 }

@@ -12,7 +12,7 @@ import { intentSentence } from './intentErrors.ts';
 /** A connection to a server that may support changes. */
 export interface ChangesConnection extends PolledServer {
   readonly intent: IntentClient;
-  readonly nameCluster: ChangesSnapshot['nameCluster'];
+  readonly clusterNameOf: ChangesSnapshot['clusterNameOf'];
 }
 
 /** The latest data polled from one server. After a failed poll, the previous data is kept along with the error. */
@@ -20,7 +20,7 @@ export interface ChangesSnapshot {
   readonly connectionId: string;
   readonly connectionName: string;
   /** Returns the display name for the key of one of this server's clusters. */
-  readonly nameCluster: (key: string) => string;
+  readonly clusterNameOf: (key: string) => string;
   readonly me: Me | null;
   readonly requests: readonly DeletionRequest[];
   readonly runs: readonly IntentRun[];
@@ -71,9 +71,9 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
     );
   }
 
-  protected override async read({ id, name, intent, nameCluster }: ChangesConnection): Promise<void> {
+  protected override async read({ id, name, intent, clusterNameOf: nameCluster }: ChangesConnection): Promise<void> {
     const before = this.known.get(id);
-    const start = { connectionId: id, connectionName: name, nameCluster };
+    const start = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
     try {
       const me = await intent.me();
       if (!me.intent_available) {

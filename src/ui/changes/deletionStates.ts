@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { nameOf } from '../../domain/text/actorName.ts';
+import { actorName } from '../../domain/text/actorName.ts';
 import { guestLabel } from './guestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { actionMessagesOf } from './requestWords.ts';
@@ -28,7 +28,7 @@ export function deletionState(request: DeletionRequest): StateView {
             requestStateMessages.awaitingApprovalExplanation(),
           );
     case 'approved': {
-      const approver = nameOf(request.authorizer);
+      const approver = actorName(request.authorizer);
       return request.error === null
         ? stateView(
             requestStateMessages.approved.message({ approver }),
@@ -129,7 +129,7 @@ export function allowanceOf(
   if (!isRepeated) return request.may?.[action];
   const message =
     action === 'approve'
-      ? requestStateMessages.alreadyApproved({ approver: nameOf(request.authorizer) })
+      ? requestStateMessages.alreadyApproved({ approver: actorName(request.authorizer) })
       : requestStateMessages.alreadyRejected();
   return { allowed: false, code: request.state, message };
 }

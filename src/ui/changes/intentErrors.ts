@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { ServerRejectionError } from '../../client/contractCalls.ts';
-import { errorSentence } from '../../domain/text/errorText.ts';
+import { formatFleetError } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
@@ -10,5 +10,5 @@ export function intentSentence(error: unknown, connectionName: string): string {
   const failure = toFleetError(error);
   if (failure.code === 'notOffered')
     return changeTextMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });
-  return errorSentence(failure, { connectionName });
+  return formatFleetError(failure, { connectionName });
 }

@@ -84,7 +84,7 @@ export function operatedSentence({ results }: Pick<IntentRun, 'results'>, doing:
 }
 
 function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {
-  return isOperationName(op) ? operationLabels[op].on : undefined;
+  return isOperationName(op) ? operationLabels[op].targetKind : undefined;
 }
 
 function isNodeItem(item: ItemSubject): boolean {

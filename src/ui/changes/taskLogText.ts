@@ -44,11 +44,11 @@ export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddr
 /** Returns the tasks of all runs and requests, newest first. */
 export function knownTasks(snapshot: {
   readonly connectionId: string;
-  readonly nameCluster: (key: string) => string;
+  readonly clusterNameOf: (key: string) => string;
   readonly runs: readonly IntentRun[];
   readonly requests: readonly DeletionRequest[];
 }): KnownTask[] {
-  const { connectionId, nameCluster } = snapshot;
+  const { connectionId, clusterNameOf: nameCluster } = snapshot;
   const requestTasks = snapshot.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];

@@ -31,7 +31,7 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
   return alarms
     .filter(({ kind }) => !reportedByFindings.has(kind))
     .map((alarm) => {
-      const { kind, tone, meaning, nextStep } = alarm;
+      const { kind, tone, explanation: meaning, nextStep } = alarm;
       return {
         code: kind,
         severity: isPersistent(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',

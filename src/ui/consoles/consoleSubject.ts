@@ -51,7 +51,7 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
 export function consoleRejection(
   model: FleetModel,
   { id, cluster }: ConsoleSubject,
-  snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
+  snapshot: Pick<ChangesSnapshot, 'me' | 'isOffered' | 'connectionName' | 'clusterNameOf'> | undefined,
 ): ConsoleRejection | null {
   const guest = model.guest(id);
   if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };

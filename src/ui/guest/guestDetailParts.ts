@@ -100,13 +100,13 @@ export function whyNotListed(entry: ClusterEntry | undefined): string {
 function loadingNotice(result: GuestDetailResult): string {
   return result.state === 'failed'
     ? guestPageMessages.sectionUnavailable({
-        reason: explainFleetError(result.error, { connectionName: '' }).what,
+        reason: explainFleetError(result.error, { connectionName: '' }).summary,
       })
     : guestPageMessages.loading();
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
-  const { what, why, next } = explainFleetError(error, ofProxmox);
+  const { summary: what, cause: why, nextStep: next } = explainFleetError(error, ofProxmox);
   return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(cachedAtMs));
 }
 

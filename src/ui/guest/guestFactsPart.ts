@@ -192,5 +192,5 @@ function replicationState(job: GuestReplication, agoText: (seconds: number) => s
 function unread(error: FleetError | null): string {
   return error === null
     ? guestPageMessages.loading()
-    : guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).what });
+    : guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).summary });
 }

@@ -6,8 +6,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { memoriesOf, unreadParts } from '../../domain/model/unreadParts.ts';
-import { standstillOf } from '../../domain/states/guestStates.ts';
+import { staleRecordsOf, describeMissingSections } from '../../domain/model/unreadParts.ts';
+import { inactiveStatusOf } from '../../domain/states/guestStates.ts';
 import { crmState, haResourceState, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { ruleState, describeRule } from '../../domain/states/placementStates.ts';
 import { lastKnownState, notReportedState } from '../../domain/states/states.ts';
@@ -42,7 +42,7 @@ export function guestHaPart(
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all' };
   const where = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
   const isMemory =
-    context === undefined || context.lastKnown !== null || memoriesOf('ha', context.cluster) !== 'none';
+    context === undefined || context.lastKnown !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
     return {
       managed: 'yes',
@@ -79,7 +79,7 @@ export function guestHaPart(
   const notManaged = guest?.haManaged === 'notManaged';
   if (notManaged && !isOld(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
-    const isNodeLost = entry !== undefined && model.isLost(entry.id, guest.node);
+    const isNodeLost = entry !== undefined && model.isOffline(entry.id, guest.node);
     return {
       managed: 'no',
       sentence: isNodeLost
@@ -101,7 +101,7 @@ function isOld(context: ClusterContext | undefined): boolean {
 function incompleteReason(context: ClusterContext | undefined): string | null {
   return context === undefined
     ? null
-    : (unreadParts(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
+    : (describeMissingSections(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
 function managedSentence(resource: HaResource, cluster: string, isMemory: boolean, prediction: string): string {
@@ -132,8 +132,8 @@ function unknownSentence(facts: GuestPageFacts, notManaged: boolean): string {
 }
 
 function unknownReason({ context, detail, result, guest, entry }: GuestPageFacts): string {
-  if (result.state === 'failed') return explainFleetError(result.error, { connectionName: '' }).what;
-  if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).what;
+  if (result.state === 'failed') return explainFleetError(result.error, { connectionName: '' }).summary;
+  if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).summary;
   if (isOld(context)) return guestPageMessages.clusterUnreachable();
   return (
     incompleteReason(context) ?? (guest === null ? whyNotListed(entry) : guestPageMessages.managementNotReported())
@@ -144,11 +144,11 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const shown = (state: StateView): StateView => (isMemory ? lastKnownState(state) : state);
-  const nodeLost = entry !== undefined && model.isLost(entry.id, resource.node);
+  const nodeLost = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
-  const standstill = standstillOf(facts.guest);
+  const standstill = inactiveStatusOf(facts.guest);
   const state = shown(
-    haResourceState(resource, { nowMs, clockOffsetMs, nodeLost, nodeShutdown, standstill }),
+    haResourceState(resource, { nowMs, clockOffsetMs, isNodeOffline: nodeLost, nodeShutdown, inactiveStatus: standstill }),
   );
   const crm = shown(crmState(resource, { nowMs }));
   const { requestState, restarts, moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
@@ -189,7 +189,7 @@ function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
     });
   }
   if (placementModel === 'groups') return list;
-  const known = entry === undefined ? [] : model.rulesNaming(entry.id, resource.sid);
+  const known = entry === undefined ? [] : model.rulesReferencing(entry.id, resource.sid);
   const rules: readonly HaRule[] = known.length > 0 ? known : (detail?.rules ?? []);
   const state = sections?.haRules.state;
   const none =

@@ -196,7 +196,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { quorum, fencing, missingPrivileges } = entry.record;
     return {
       guest,
-      place: { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) },
+      place: { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) },
       serverSnapshot: this.#poller.snapshot(entry.connection.id),
     };
   }

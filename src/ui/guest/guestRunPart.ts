@@ -2,7 +2,7 @@ import { clockText } from '../../base/clockText.ts';
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
-import { memoriesOf } from '../../domain/model/unreadParts.ts';
+import { staleRecordsOf } from '../../domain/model/unreadParts.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
@@ -36,8 +36,8 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const id = entry === undefined ? null : model.guestId(entry.id, guest.vmid);
   const verdict = id === null ? undefined : model.health(id)?.state;
   const isMemory =
-    context === undefined || context.lastKnown !== null || memoriesOf('guest', context.cluster) !== 'none';
-  const run = verdict ?? guestState(guest, { nodeLost: false });
+    context === undefined || context.lastKnown !== null || staleRecordsOf('guest', context.cluster) !== 'none';
+  const run = verdict ?? guestState(guest, { isNodeOffline: false });
   // Cached details are older than the metrics in the guest list.
   const cachedAtMs = cachedAt(facts.result, 'status');
   const current = cachedAtMs === null ? status : null;
@@ -47,7 +47,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const maxMemory = current?.maxMemoryBytes ?? guest.maxMemoryBytes;
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const lock = lockState(guest.lock);
-  const isPast = isMemory || (entry !== undefined && model.isLost(entry.id, guest.node));
+  const isPast = isMemory || (entry !== undefined && model.isOffline(entry.id, guest.node));
   const uptime = uptimeText(status?.uptimeS ?? null, guest.status);
   return {
     state: isMemory ? lastKnownState(run) : run,
@@ -108,5 +108,5 @@ function uptimeText(uptimeS: number | null, status: string | null): string {
 function errorFact(label: string, error: FleetError | null): Fact[] {
   return error === null
     ? []
-    : [{ label, value: guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).what }) }];
+    : [{ label, value: guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).summary }) }];
 }

@@ -7,7 +7,7 @@ import type { Banner } from '../../contract/panels.ts';
 import { errorBanner } from '../../domain/alarms/bannerParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { parseConsoleId, toConsoleId } from '../../domain/model/fleetIds.ts';
+import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
@@ -55,7 +55,7 @@ export class GuestView {
 
   /** The connection, cluster key and VMID; `null` if the ID is not a guest's. */
   get address(): { readonly connectionId: string; readonly cluster: string; readonly vmid: number } | null {
-    const parsed = parseConsoleId(this.id);
+    const parsed = parseFleetId(this.id);
     const match = /^guest:(.*)\/(\d+)$/su.exec(parsed?.recordId ?? '');
     if (parsed === null || match?.[1] === undefined || match[2] === undefined) return null;
     return { connectionId: parsed.connectionId, cluster: match[1], vmid: Number(match[2]) };
@@ -63,7 +63,7 @@ export class GuestView {
 
   get clusterId(): string | null {
     const address = this.address;
-    return address === null ? null : toConsoleId(address.connectionId, `cluster:${address.cluster}`);
+    return address === null ? null : toFleetId(address.connectionId, `cluster:${address.cluster}`);
   }
 
   /** For example, "105 db-01". */
@@ -192,7 +192,7 @@ function banners(facts: GuestPageFacts): readonly Banner[] {
           dataFromMs:
             result.detail === null
               ? null
-              : model.toConsoleTime(entry.connection.id, result.detail.serverTimeMs),
+              : model.toLocalTime(entry.connection.id, result.detail.serverTimeMs),
         }),
       );
     }

@@ -1,7 +1,7 @@
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
-import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
+import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -96,8 +96,8 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
       },
       { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
       fact(commonMessages.cpu(), cpuText(cpu)),
-      fact(commonMessages.memory(), roomText(memory)),
-      fact(haStatusMessages.guestStorage(), roomText(storage)),
+      fact(commonMessages.memory(), freeCapacityText(memory)),
+      fact(haStatusMessages.guestStorage(), freeCapacityText(storage)),
       fact(haStatusMessages.connection(), nameText(connection.name)),
       transport === null || transport === 'unknown'
         ? fact(haStatusMessages.tls(), null)
@@ -185,7 +185,7 @@ function failureToleranceCard({ lastKnown }: ClusterContext, clusterId: string, 
 /** Returns the guests that would stay down, or the reason why no prediction is possible. */
 function failureToleranceDetails(tolerance: FailureTolerance | undefined): readonly string[] {
   if (tolerance === undefined) return [];
-  return tolerance.tone === 'unknown' ? [tolerance.explanation] : tolerance.stranded;
+  return tolerance.tone === 'unknown' ? [tolerance.explanation] : tolerance.details;
 }
 
 /** Descriptions of how each HA scheduler compares nodes. */
@@ -227,7 +227,7 @@ function stackCard(model: FleetModel, entry: ClusterEntry, context: ClusterConte
   }
   if (placementModel !== 'groups')
     facts.push({ label: haStatusMessages.rules(), value: count('rule', 'haRules') });
-  const hasAlarm = model.alarms.of(entry.id).some(({ kind }) => kind === 'haOff');
+  const hasAlarm = model.alarms.forCluster(entry.id).some(({ kind }) => kind === 'haOff');
   const state = hasAlarm ? { ...context.fencing, sinceMs: null, nextStep: null } : context.fencing;
   return { id: 'stack', title: haStatusMessages.haStack(), state, facts };
 }
@@ -240,7 +240,7 @@ function attentionCard(
   nowMs: number,
 ): ClusterCard {
   const title = haStatusMessages.alarms();
-  const alarms = model.alarms.of(entry.id);
+  const alarms = model.alarms.forCluster(entry.id);
   const [worst] = alarms;
   const own = clusterState(model, context, entry.id);
   if (worst === undefined) {
@@ -274,8 +274,8 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
 /** Formats a total with its notable states: "48 · 1 in error state · 2 migrating". Stale data shows only the total. */
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
-  const mentioned = tally.buckets
-    .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
+  const mentioned = tally.categories
+    .filter(({ tone }) => toneRank[tone] >= toneRank.pendingResources)
     .slice(0, 3)
     .map(({ category: word, count }) => `${count} ${word}`);
   return [String(tally.total), ...mentioned].join(' · ');

@@ -1,6 +1,6 @@
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { clusterDisplayName, everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
@@ -20,16 +20,16 @@ export interface HaStatusHeader {
 
 /** Builds the title, banners and cards of the HA status page. */
 export function haStatusHeader(model: FleetModel, selected: string, nowMs: number): HaStatusHeader {
-  const clusters = shownClusters(model, selected);
+  const clusters = selectedClusters(model, selected);
   const [first] = clusters;
   const name =
-    selected === everyCluster || first === undefined ? undefined : clusterDisplayName(model, first);
+    selected === allClusters || first === undefined ? undefined : clusterDisplayName(model, first);
   const contexts = clusters.flatMap((entry) => {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
   });
   const title =
-    selected === everyCluster
+    selected === allClusters
       ? haStatusMessages.titleAllClusters()
       : name === undefined
         ? haStatusMessages.titleUnknownCluster()
@@ -41,7 +41,7 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
     freshness: worstFreshness(
       contexts.map(({ entry, context: { freshness } }) =>
         // The alarm of an unreachable cluster already shows the elapsed time.
-        model.alarms.of(entry.id).some(({ kind }) => kind === 'unreachable')
+        model.alarms.forCluster(entry.id).some(({ kind }) => kind === 'unreachable')
           ? { ...freshness, sinceMs: null }
           : freshness,
       ),
@@ -57,7 +57,7 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
  * card stays if the state is unknown.
  */
 function withoutRepeats(model: FleetModel, group: CardGroup): CardGroup {
-  const isReported = model.alarms.of(group.clusterId).length > 0;
+  const isReported = model.alarms.forCluster(group.clusterId).length > 0;
   return {
     ...group,
     cards: group.cards.filter(
@@ -72,7 +72,7 @@ function bannersOf(
   clusters: readonly ClusterEntry[],
   nowMs: number,
 ): readonly Banner[] {
-  if (selected !== everyCluster) return pageBanners(model, clusters, nowMs);
+  if (selected !== allClusters) return pageBanners(model, clusters, nowMs);
   // Include servers that have not reported any cluster, which would otherwise not appear on this page.
   return [...pageBanners(model, clusters, nowMs, null, true), ...silentBanners(model)];
 }

@@ -1,5 +1,5 @@
 import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
-import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { menuTags } from '../operations/unfitVerbs.ts';
@@ -20,13 +20,13 @@ import { tableKinds } from './haTables.ts';
 /** Provides the permissions that determine whether the user may change HA. */
 type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 
-/** Opens the HA status page for one cluster or for {@link everyCluster}. */
+/** Opens the HA status page for one cluster or for {@link allClusters}. */
 export function openHaStatusPage(
   about: string,
   { model }: PageSurroundings,
   permissions: Promise<PermissionSource> | null = null,
 ): ConsolePage {
-  return new HaStatusPage(model, about === '' ? everyCluster : about, permissions);
+  return new HaStatusPage(model, about === '' ? allClusters : about, permissions);
 }
 
 /** The HA status page. Only one instance is open at a time, and the user switches clusters within it. */
@@ -119,8 +119,8 @@ class HaStatusPage extends BasePage implements ConsolePage {
   }
 
   #tables(): LiveTable[] {
-    const isEvery = this.#selected === everyCluster;
-    const clusters = (): readonly ClusterEntry[] => shownClusters(this.#model, this.#selected);
+    const isEvery = this.#selected === allClusters;
+    const clusters = (): readonly ClusterEntry[] => selectedClusters(this.#model, this.#selected);
     return [
       ...this.#records.map((table) =>
         liveTable(table.id, this.#selected, {
@@ -139,7 +139,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
 
   /** Invalidates the rows of changed records, and all rows of clusters whose context changed. */
   #touch(change: ModelChange): void {
-    const shown = new Set(shownClusters(this.#model, this.#selected).map(({ id }) => id));
+    const shown = new Set(selectedClusters(this.#model, this.#selected).map(({ id }) => id));
     for (const id of [...change.changed, ...change.removed]) {
       if (id.startsWith('cluster:')) {
         // The master is marked in the nodes table.

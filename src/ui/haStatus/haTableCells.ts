@@ -4,9 +4,9 @@ import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMarks, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { newestReportS } from '../../domain/model/verdicts.ts';
+import { latestReportS } from '../../domain/model/verdicts.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
-import { nodeRowLabel, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { nodeRowLabel, isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { formatNodePriorities, describeRule } from '../../domain/states/placementStates.ts';
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
@@ -51,13 +51,13 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   const failover = failoverOf(model, entry, id);
   const isLrmMemory = isMemory || entry.record.sections.haStatus.state === 'failed';
   const lrm = lrmState(node.lrm, {
-    newestReportS: newestReportS(model, entry.id, node),
+    latestReportS: latestReportS(model, entry.id, node),
     clockOffsetMs,
-    busy: isInMaintenance(node) === true ? index.busyOn(node.name) : null,
+    pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
     haUsed: entry.record.master.state !== 'never',
   });
-  const isLost = isNodeLost(node) === true;
+  const isLost = isNodeOffline(node) === true;
   // The LRM of an offline node still looks healthy until Proxmox reports it as dead, so show it as last known.
   const isLrmPast = isLrmMemory || (isLost && toneRank[lrm.tone] === 0);
   // The watchdog state of an offline node is unknown, whatever was last reported.
@@ -104,7 +104,7 @@ function resourceCells(
   if (resource === undefined) return undefined;
   const limits = [
     ...(resource.group === null ? [] : [resource.group]),
-    ...model.rulesNaming(entry.id, resource.sid).map(({ name }) => name),
+    ...model.rulesReferencing(entry.id, resource.sid).map(({ name }) => name),
   ];
   const config = resourceConfigCells(model, entry.id, resource);
   return {

@@ -86,7 +86,7 @@ export function tableNotice(
             : explainFleetError(section.error, {
                 connectionName: connection.name,
                 clusterName: record.name,
-              }).what;
+              }).summary;
         lines.push(haTableMessages.sectionFailed({ cluster: name, error: why }));
       }
       if (section.droppedRows > 0)

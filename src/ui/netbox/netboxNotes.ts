@@ -1,5 +1,5 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
+import type { NetBoxStatus } from '../../domain/model/netboxNote.ts';
 import { changesBySubject, describeDrift } from './driftWords.ts';
 import type { NetBoxSnapshot } from './netboxPoller.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
@@ -14,8 +14,8 @@ export function noteNetBox(model: FleetModel, snapshots: readonly NetBoxSnapshot
     model.setNetBox(connectionId, notesOf(known.get(connectionId)));
 }
 
-function notesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxNote> {
-  const notes = new Map<string, NetBoxNote>();
+function notesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxStatus> {
+  const notes = new Map<string, NetBoxStatus>();
   if (snapshot === undefined) return notes;
   const { connectionId, objects, difference } = snapshot;
   for (const object of objects) {

@@ -149,7 +149,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     });
     const isOld =
       nowMs - history.comparedAtMs > (history.comparisonFailure === null ? comparedForMs : failedForMs);
-    const shouldCompare = this.isWatched && state.running === null && failure === null;
+    const shouldCompare = this.isPageVisible && state.running === null && failure === null;
     if (shouldCompare && (isUpdated || isOld)) void this.compare(id);
   }
 

@@ -1,4 +1,4 @@
-import { toConsoleId } from '../../domain/model/fleetIds.ts';
+import { toFleetId } from '../../domain/model/fleetIds.ts';
 
 /** Maps the prefix of a NetBox report subject to the kind of fleet record. */
 const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', device: 'node', vm: 'guest' };
@@ -7,5 +7,5 @@ const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', devi
 export function recordOfSubject(connectionId: string, subject: string): string | null {
   const colon = subject.indexOf(':');
   const kind = recordKinds[subject.slice(0, colon)];
-  return kind === undefined ? null : toConsoleId(connectionId, `${kind}:${subject.slice(colon + 1)}`);
+  return kind === undefined ? null : toFleetId(connectionId, `${kind}:${subject.slice(colon + 1)}`);
 }

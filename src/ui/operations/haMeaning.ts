@@ -123,7 +123,7 @@ export function haMeaning(
   }
   if (verb !== 'remove_from_ha') return {};
   const sids = guests.map(sidOf);
-  const rules = new Set(sids.flatMap((sid) => model.rulesNaming(clusterId, sid)));
+  const rules = new Set(sids.flatMap((sid) => model.rulesReferencing(clusterId, sid)));
   return { reported: rulesAfterRemoval([...rules], sids) };
 }
 

@@ -20,7 +20,7 @@ export function operateConfirmation(
   guests: readonly Guest[],
   cluster: string,
   level: ProtectionLevel,
-  { stops = operationLabels[operation].stops, reported = [] as readonly string[] } = {},
+  { stops = operationLabels[operation].warning, reported = [] as readonly string[] } = {},
 ): Confirmation | null {
   const { title } = operationLabels[operation];
   if (stops === null) return null;

@@ -38,7 +38,7 @@ export function checkWriteAccess(
   permission: Permission = 'operate_guests',
 ): OperationRejection | null {
   const me = permissions?.me ?? null;
-  if (permissions?.isOffered === false)
+  if (permissions?.supportsChanges === false)
     return rejection(
       'notPermitted',
       changeTextMessages.serverIsReadOnly({ connection: permissions.connectionName }),
@@ -52,7 +52,7 @@ export function checkWriteAccess(
   if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
     return {
       reason: 'writesOff',
-      sentence: availabilityMessages.clusterReadOnly({ cluster: permissions.nameCluster(cluster) }),
+      sentence: availabilityMessages.clusterReadOnly({ cluster: permissions.clusterNameOf(cluster) }),
       remedy: 'turnOnWrites',
     };
   return null;

@@ -52,7 +52,7 @@ export function haFollowers(
   const sids = new Set([...moved].flatMap((vmid) => [`vm:${vmid}`, `ct:${vmid}`]));
   // Rules that share a guest form one group. The loop also visits the members that it adds.
   for (const sid of sids)
-    for (const rule of model.rulesNaming(clusterId, sid)) {
+    for (const rule of model.rulesReferencing(clusterId, sid)) {
       const isApplied = rule.disabled !== true && Object.keys(rule.errors).length === 0;
       if (rule.kind === 'resourceAffinity' && rule.affinity === 'positive' && isApplied)
         for (const member of rule.resources) sids.add(member);

@@ -6,7 +6,7 @@ import { guestOperationNames } from '../../contract/operate/guest/guestVerbs.ts'
 import { haResourceOperationNames } from '../../contract/operate/haVerbNames.ts';
 import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isNodeLost } from '../../domain/states/nodeStates.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
 import { offTags } from './offWords.ts';
 import { inapplicableReason } from './operateGate.ts';
@@ -29,7 +29,7 @@ export function unfitForResource(resource: HaResource, guest: Guest | undefined)
 
 /** Returns the operations that do not apply to a node. */
 export function unfitForNode(node: ClusterNode): OperationName[] {
-  const isLost = isNodeLost(node);
+  const isLost = isNodeOffline(node);
   if (isLost === null) return [];
   return isLost ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
 }

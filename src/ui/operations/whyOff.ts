@@ -4,7 +4,7 @@ import { isGuestOperation } from '../../contract/operate/guest/guestVerbs.ts';
 import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { WritePermissions } from '../../domain/model/rights.ts';
-import { isNodeLost } from '../../domain/states/nodeStates.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import { missingGuest } from './missingGuest.ts';
 import {
@@ -45,7 +45,7 @@ export function gateOf(model: FleetModel, id: string): Gate {
   if (guest === null) return () => ha;
   const closed = checkWriteAccess(permissions, record.key);
   const { quorum, fencing, missingPrivileges } = record;
-  const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
+  const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) };
   return (command) => {
     if (isGuestOperation(command)) return closed ?? guestHindrance(command, guest, place);
     if (isHaOperation(command)) return ha ?? guestHindrance(command, guest, place);
@@ -72,7 +72,7 @@ function nodeOff(
   const isForGuests = command === 'drain' || isGuestOperation(command);
   const closed = checkWriteAccess(permissions, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
-  const isLost = isNodeLost(node);
+  const isLost = isNodeOffline(node);
   if (command === 'wake_node' && isLost === false) return rejection('unfit', availabilityMessages.nodeOnline());
   if (command !== 'wake_node' && isLost === true) return rejection('unfit', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;

@@ -1,5 +1,5 @@
 import type { ChoicesBlock } from '../../contract/page.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { listChoice } from './blocks.ts';
@@ -7,7 +7,7 @@ import { listChoice } from './blocks.ts';
 /**
  * Creates a dropdown for selecting one cluster or all clusters.
  *
- * @param selected the id of the cluster, or {@link everyCluster}.
+ * @param selected the id of the cluster, or {@link allClusters}.
  */
 export function clusterChoice(
   model: FleetModel,
@@ -18,7 +18,7 @@ export function clusterChoice(
     .clusters()
     .map((entry) => ({ value: entry.id, label: clusterDisplayName(model, entry) }));
   return listChoice('cluster', legend, chosen, [
-    { value: everyCluster, label: commonMessages.allClusters() },
+    { value: allClusters, label: commonMessages.allClusters() },
     ...clusters,
   ]);
 }

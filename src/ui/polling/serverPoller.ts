@@ -39,7 +39,7 @@ export abstract class ServerPoller<
     this.#connections = connections;
     this.poller = new Poller(clock, async () => {
       await this.#readAll();
-      return this.pauseMs(this.isWatched);
+      return this.pauseMs(this.isPageVisible);
     });
   }
 
@@ -88,13 +88,13 @@ export abstract class ServerPoller<
   /** Returns the delay until the next poll. */
   protected abstract pauseMs(isWatched: boolean): number;
 
-  protected get isWatched(): boolean {
+  protected get isPageVisible(): boolean {
     return this.#watchers > 0;
   }
 
   /** Restarts the timer. Call this when the interval may have changed. */
   protected reschedule(): void {
-    this.poller.start(this.pauseMs(this.isWatched));
+    this.poller.start(this.pauseMs(this.isPageVisible));
   }
 
   protected announce(): void {

@@ -92,7 +92,7 @@ function columnOf(
   const target = foreseen.targets.find((figures) => figures.node === node);
   return {
     node,
-    isLost,
+    isOffline: isLost,
     state: isLost
       ? stateView(
           predictionPageMessages.nodeFailed,

@@ -33,7 +33,7 @@ export function failoverOutlook(model: FleetModel, clusterId: string | null, res
   const predicted = foreseen.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const why = plainText(predicted?.why ?? '', 200);
-  const isLost = clusterId !== null && model.lossOf(model.nodeId(clusterId, node)) !== undefined;
+  const isLost = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isLost ? offlineNodeFormats : onlineNodeFormats;
   switch (predicted?.fate) {
     case 'recovers': {

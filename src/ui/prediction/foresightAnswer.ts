@@ -15,7 +15,7 @@ export interface GuestCell {
 /** One node in the before-and-after diagram. */
 export interface NodeColumn {
   readonly node: string;
-  readonly isLost: boolean;
+  readonly isOffline: boolean;
   readonly state: StateView;
   readonly before: readonly GuestCell[];
   readonly after: readonly GuestCell[];

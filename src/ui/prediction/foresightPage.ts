@@ -190,7 +190,7 @@ export function predictionContent(
       section('picture', predictionPageMessages.beforeAndAfter(), {
         kind: 'picture',
         caption: commonMessages.nodes(),
-        columns: columns.map(({ node, isLost, state, before, after, load }) => ({
+        columns: columns.map(({ node, isOffline: isLost, state, before, after, load }) => ({
           title: node,
           state,
           isGone: isLost,

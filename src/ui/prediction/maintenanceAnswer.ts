@@ -114,7 +114,7 @@ function columnOf(
   const target = foreseen.targets.find((figures) => figures.node === node);
   return {
     node,
-    isLost: isLeaving,
+    isOffline: isLeaving,
     state: isLeaving ? leavingState(foreseen.drain) : targetState(node, snapshot, target),
     ...cells,
     load: loadText(target),

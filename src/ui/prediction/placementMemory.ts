@@ -1,5 +1,5 @@
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { decidingFields } from '../../domain/prediction/decidingRecords.ts';
+import { guestPlacementFields } from '../../domain/prediction/decidingRecords.ts';
 import { snapshotForPrediction } from '../../domain/prediction/pictureOf.ts';
 import { placementPart } from './placementPart.ts';
 import type { PlacementPart } from './placementWords.ts';
@@ -63,7 +63,7 @@ function basisOf(model: FleetModel, clusterId: string, sid: string): string {
     cluster?.quorum.state,
     cluster?.fencing.state,
     cluster?.master.scheduler,
-    guest === undefined ? null : decidingFields(guest),
+    guest === undefined ? null : guestPlacementFields(guest),
     isByLoad ? sizesOf(model, clusterId) : null,
     cluster?.freshness.consecutiveFailures,
     Object.values(cluster?.sections ?? {}).map(({ state }) => state),

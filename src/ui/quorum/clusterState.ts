@@ -3,7 +3,7 @@ import { toneRank } from '../../contract/stateView.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { unreadParts } from '../../domain/model/unreadParts.ts';
+import { describeMissingSections } from '../../domain/model/unreadParts.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { rollUpIcon } from '../text/rowWords.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
@@ -14,14 +14,14 @@ import { statusBarMessages } from './statusBarMessages.ts';
  */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const own = worstState(freshnessIfNoteworthy(context), context.quorum);
-  const [alarm] = model.alarms.of(clusterId);
-  const [unread] = context.lastKnown === null ? unreadParts(context.cluster) : [];
+  const [alarm] = model.alarms.forCluster(clusterId);
+  const [unread] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined && alarm.acknowledged === null)
     return {
       ...own,
       tone: alarm.tone,
       icon: rollUpIcon(alarm.tone) ?? alarm.icon,
-      explanation: `${staticHeadline(alarm)}. ${alarm.meaning}${unread === undefined ? '' : ` ${unread}`}`,
+      explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${unread === undefined ? '' : ` ${unread}`}`,
       nextStep: alarm.nextStep,
     };
   if (unread === undefined || toneRank.unknown <= toneRank[own.tone]) return own;

@@ -16,8 +16,8 @@ export function minorityNodes(model: FleetModel, clusterId: string): Tally | nul
     if (state === undefined) continue;
     tally.add({
       state,
-      bucket: online === true ? null : online === false ? rollUpCategory(state) : rollUpMessages.unknown(),
-      timed: false,
+      category: online === true ? null : online === false ? rollUpCategory(state) : rollUpMessages.unknown(),
+      isTimeDependent: false,
     });
   }
   return tally;

@@ -3,7 +3,7 @@ import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { mergeLeadingAlarms, alarmHeadline, staticHeadline, tickOf } from '../../domain/alarms/alarmText.ts';
+import { mergeLeadingAlarms, alarmHeadline, staticHeadline, nextUpdateMs } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -54,7 +54,7 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const news = model.alarms.leading().filter((alarm) => !isPersistent(alarm));
+  const news = model.alarms.prominent().filter((alarm) => !isPersistent(alarm));
   const [first] = news;
   const shown = first === undefined ? calmLabel(model, nowMs) : alarmLabel(model, news, first, nowMs);
   return {
@@ -90,7 +90,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
       isSeen
         ? statusBarMessages.accessibleAcknowledgedAlarm({ headline })
         : statusBarMessages.accessibleAlarm({ headline }),
-      first.meaning,
+      first.explanation,
       rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
       seen > 0 ? statusBarMessages.accessibleAcknowledgedCount({ count: seen }) : null,
     ),
@@ -98,12 +98,12 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
       first.clusterId === null
         ? { command: 'proxbox.connection.test', argument: first.connectionId }
         : { command: 'proxbox.cluster.openHaStatus', argument: first.clusterId },
-    nextTickMs: tickOf(first, nowMs),
+    nextTickMs: nextUpdateMs(first, nowMs),
   };
 }
 
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function firstGuests({ cost, guests, namesGuestInHeadline }: Alarm): string {
+function firstGuests({ impact: cost, guests, namesGuestInHeadline }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
   if (cost === null || names.length === 0 || namesGuestInHeadline === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
@@ -209,7 +209,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   if (entries.length === 0 && alarms.length === 0) return statusBarMessages.tooltipNoClusters();
   const [first] = alarms;
   const rest = entries.slice(tooltipRows);
-  const allWell = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.of(id).length === 0);
+  const allWell = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0);
   const moreClusters = allWell ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const shownId = first === undefined ? entries[0]?.id : first.clusterId;
   const links = [
@@ -249,7 +249,7 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
       alarm.acknowledged === null
         ? ''
         : ` *${statusBarMessages.acknowledgedBy({ user: escapeMarkdown(alarm.acknowledged.by, 60) })}*`;
-    return `- **${news}**${by}: ${escapeMarkdown(alarm.meaning, 400)}`;
+    return `- **${news}**${by}: ${escapeMarkdown(alarm.explanation, 400)}`;
   });
   const more = alarms.length - tooltipAlarms;
   return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];

@@ -160,7 +160,7 @@ function severityOf({ tone }: StateView): number {
 
 /** Returns the ids of a cluster's guests that should be running but are not. */
 function downIn(model: FleetModel, clusterId: string): ReadonlySet<string> {
-  const alarms = model.alarms.of(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
+  const alarms = model.alarms.forCluster(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
   return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
 

@@ -1,7 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { exhaustedRatio } from '../../domain/states/nodeStates.ts';
+import { overloadRatio } from '../../domain/states/nodeStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -33,7 +33,7 @@ export function ratioCell(ratio: number | null, hint: string | null): Cell {
     text: formatPercent(ratio),
     ratio,
     sort: ratio,
-    ...(ratio >= exhaustedRatio ? { tone: 'warn' } : {}),
+    ...(ratio >= overloadRatio ? { tone: 'warn' } : {}),
     ...(hint === null ? {} : { hint }),
   };
 }

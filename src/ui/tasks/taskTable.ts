@@ -3,9 +3,9 @@ import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { toConsoleId } from '../../domain/model/fleetIds.ts';
+import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
@@ -31,7 +31,7 @@ export function failedTaskTable(
   const rows = (answers ?? []).flatMap(({ connection, answer }) =>
     'tasks' in answer
       ? answer.tasks.flatMap((task) => {
-          const entry = model.clusterEntry(toConsoleId(connection.id, `cluster:${task.cluster}`));
+          const entry = model.clusterEntry(toFleetId(connection.id, `cluster:${task.cluster}`));
           return entry === undefined ? [] : [taskRow(model, entry, task, nowMs)];
         })
       : [],
@@ -45,7 +45,7 @@ export function failedTaskTable(
       { id: 'task', title: failedTaskMessages.task(), priority: 1 },
       { id: 'result', title: failedTaskMessages.result(), priority: 1 },
       { id: 'node', title: commonMessages.node(), priority: 2 },
-      ...(place === everyCluster
+      ...(place === allClusters
         ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 2 } as const]
         : []),
       { id: 'took', title: failedTaskMessages.duration(), priority: 3, align: 'end' },
@@ -63,7 +63,7 @@ export function failedTaskTable(
     groupings: [
       { key: 'task', label: failedTaskMessages.task() },
       { key: 'node', label: commonMessages.node() },
-      ...(place === everyCluster ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+      ...(place === allClusters ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ],
   };
 }
@@ -102,16 +102,16 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
 /** Returns the reasons why the list may be incomplete, one sentence each. */
 function gapsOf(model: FleetModel, place: string, { connection, answer }: ServerTasks): string[] {
   const nameOf = (key: string): string => {
-    const entry = model.clusterEntry(toConsoleId(connection.id, `cluster:${key}`));
+    const entry = model.clusterEntry(toFleetId(connection.id, `cluster:${key}`));
     return entry === undefined ? nameText(key) : clusterDisplayName(model, entry);
   };
   const why = (error: FleetError): string =>
-    explainFleetError(error, { connectionName: connection.name, clusterName: '' }).what;
+    explainFleetError(error, { connectionName: connection.name, clusterName: '' }).summary;
   if (!('tasks' in answer))
     return [failedTaskMessages.loadFailed({ source: nameText(connection.name), error: why(answer) })];
   const hidden = model
     .clustersOf(connection.id)
-    .filter(({ id }) => place === everyCluster || id === model.clusterIdOf(place))
+    .filter(({ id }) => place === allClusters || id === model.clusterIdOf(place))
     .flatMap(({ record }) => whyHidden(record, 'load') ?? []);
   return [
     ...answer.unread.map(({ cluster, node, error: { message } }) => {

@@ -3,7 +3,7 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { leadingBanners, watchBanners } from '../banners/leadingBanners.ts';
@@ -34,7 +34,7 @@ const questionSchema = z.tuple([z.string().max(400), rangeSchema]);
  * @param scope the id of a cluster or node, or `null` for all clusters.
  */
 export function aboutFailedTasks(place: string | null, range: TaskRange = 'night'): string {
-  return JSON.stringify([place ?? everyCluster, range]);
+  return JSON.stringify([place ?? allClusters, range]);
 }
 
 /** Opens the Failed Tasks page for all clusters, one cluster or one node. */
@@ -122,7 +122,7 @@ class TasksPage extends BasePage implements ConsolePage {
       subtitle: entry === undefined ? commonMessages.allClusters() : clusterDisplayName(model, entry),
       state: count === undefined ? [{ state: loadingState }] : '',
       choices: [
-        clusterChoice(model, entry?.id ?? everyCluster),
+        clusterChoice(model, entry?.id ?? allClusters),
         listChoice(
           'range',
           commonMessages.timeRange(),
@@ -164,7 +164,7 @@ class TasksPage extends BasePage implements ConsolePage {
     const node = model.node(this.#place)?.name;
     const connections = entry === undefined ? model.connections : [entry.connection];
     // Without a server to query, an empty result would wrongly suggest that no task failed.
-    if (connections.length === 0 || (this.#place !== everyCluster && entry === undefined))
+    if (connections.length === 0 || (this.#place !== allClusters && entry === undefined))
       throw new Error(failedTaskMessages.clusterNotLoaded());
     return Promise.all(
       connections.map(async (connection) => {

@@ -27,9 +27,9 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
     const id = model.guestId(entry.id, Number(subject.slice('guest:'.length)));
     const guest = model.guest(id);
     if (guest === undefined) return null;
-    const loss = guest.node === null ? undefined : model.lossOf(model.nodeId(entry.id, guest.node));
+    const loss = guest.node === null ? undefined : model.outageOf(model.nodeId(entry.id, guest.node));
     if (loss === undefined) return currentGuestState(subject, guest);
-    return loss.ran.has(id) ? { kind: 'guest', subject, state: 'nodeLost', node: guest.node } : null;
+    return loss.runningGuests.has(id) ? { kind: 'guest', subject, state: 'nodeLost', node: guest.node } : null;
   }
   const resource = model.resource(model.resourceId(entry.id, subject));
   return resource === undefined ? null : currentResourceState(subject, resource);

@@ -1,6 +1,6 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { toConsoleId } from '../../domain/model/fleetIds.ts';
+import { toFleetId } from '../../domain/model/fleetIds.ts';
 
 /**
  * Returns the ID of the record that commands on an event's row act on: its resource, guest, node, rule or group, or
@@ -12,7 +12,7 @@ export function recordOfEvent(
   { kind, subject, vmid, node }: Pick<FleetEvent, 'kind' | 'subject' | 'vmid' | 'node'>,
 ): string | null {
   const known = (recordId: string): string | null => {
-    const id = toConsoleId(entry.connection.id, recordId);
+    const id = toFleetId(entry.connection.id, recordId);
     return model.record(id) === undefined ? null : id;
   };
   const inCluster = (name: string): string => `${entry.record.key}/${name}`;

@@ -1,6 +1,6 @@
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { menuTags } from '../operations/unfitVerbs.ts';
@@ -36,7 +36,7 @@ export interface TimelineFacts {
 /** Returns the table of the loaded events that match the filter. */
 export function eventTable({ model, choice, snapshot, nowMs }: TimelineFacts): TableModel {
   const entries = chosenClusters(model, choice);
-  const isAlone = choice.cluster !== everyCluster;
+  const isAlone = choice.cluster !== allClusters;
   const byKey = new Map(
     entries.map((entry) => [`${entry.connection.id}.${entry.record.key}`, entry] as const),
   );

@@ -1,5 +1,5 @@
 import type { EventsFilter } from '../../client/timelineClient.ts';
-import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { serverOf } from '../serverOf.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
@@ -28,7 +28,7 @@ export interface ChosenConnection {
 /** Returns the connections that a filter covers. */
 export function chosenConnections(model: FleetModel, choice: TimelineChoice): ChosenConnection[] {
   const entries = chosenClusters(model, choice);
-  if (choice.cluster !== everyCluster)
+  if (choice.cluster !== allClusters)
     return entries.map(({ connection, record }) => ({ connection, cluster: record.key }));
   return [...new Map(entries.map(({ connection }) => [connection.id, connection])).values()].map(
     (connection) => ({ connection, cluster: null }),

@@ -1,4 +1,4 @@
-import { startedButOff } from '../../domain/states/haResourceStates.ts';
+import { startedButStoppedState } from '../../domain/states/haResourceStates.ts';
 import type { Piece } from './strips.ts';
 
 /** Merges a guest's HA history and its run state history into one strip. */
@@ -39,6 +39,6 @@ function chosen(ha: Piece | undefined, run: Piece | undefined, lastedMs: number)
   if (isOutage.has(ha.rawState)) return { ...ha, state: { ...ha.state, tone: 'fail' } };
   if (!passiveHaStates.has(ha.rawState)) return ha;
   if (run.rawState === '') return ha;
-  if (ha.rawState === 'started' && run.rawState === 'stopped') return { ...run, state: startedButOff(0, lastedMs) };
+  if (ha.rawState === 'started' && run.rawState === 'stopped') return { ...run, state: startedButStoppedState(0, lastedMs) };
   return run;
 }

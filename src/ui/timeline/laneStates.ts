@@ -5,7 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
 import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
-import { stateView, unlistedState, withLabel } from '../../domain/states/states.ts';
+import { stateView, unrecognizedState, withLabel } from '../../domain/states/states.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 
 /** Maps the states in recorded events to display states. */
@@ -26,7 +26,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       return onNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
       if (state === 'nodeLost') return downWithNode(node);
-      return onNode(guestState({ status: state, template: false }, { nodeLost: false }), node);
+      return onNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
     case 'node':
     case 'fencing':
       return subject.startsWith('lrm:') ? recordedLrmState(state) : recordedNodeState(state);
@@ -44,7 +44,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
     case 'reading':
       return connectionState(state);
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -92,10 +92,10 @@ function requestedState(state: string): StateView {
 
 function recordedLrmState(state: string): StateView {
   const parsed = lrmSchema.shape.state.safeParse(state);
-  if (!parsed.success || parsed.data === 'unknown') return unlistedState(state);
+  if (!parsed.success || parsed.data === 'unknown') return unrecognizedState(state);
   const view = lrmState(
     { state: parsed.data, watchdog: null, timestampS: null, rawStatus: null },
-    { haUsed: true, busy: null, newestReportS: null, clockOffsetMs: 0 },
+    { haUsed: true, pendingResources: null, latestReportS: null, clockOffsetMs: 0 },
   );
   return withLabel(view, recordedStateMessages.lrm({ state: view.shortLabel }));
 }
@@ -140,7 +140,7 @@ function recordedNodeState(state: string): StateView {
     case 'maintenanceOff':
       return maintenancePoweredOff();
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -175,7 +175,7 @@ function recordedQuorumState(state: string): StateView {
         recordedStateMessages.standaloneExplanation(),
       );
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -203,7 +203,7 @@ function recordedDeviceState(state: string): StateView {
         recordedStateMessages.noDeviceExplanation(),
       );
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -246,7 +246,7 @@ function recordedMasterState(state: string, node: string | null): StateView {
         recordedStateMessages.clockDriftExplanation(),
       );
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -261,7 +261,7 @@ function recordedArmingState(state: string): StateView {
         { resources: 0, nowMs: 0, clockOffsetMs: 0 },
       );
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }
 
@@ -290,6 +290,6 @@ function connectionState(state: string): StateView {
         recordedStateMessages.notMonitoredExplanation(),
       );
     default:
-      return unlistedState(state);
+      return unrecognizedState(state);
   }
 }

@@ -154,7 +154,7 @@ function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubjec
     return number === undefined ? [] : [Number(number)];
   });
   const down = [...model.index(entry.id).ids.node]
-    .flatMap((id) => [...(model.lossOf(id)?.ran ?? [])])
+    .flatMap((id) => [...(model.outageOf(id)?.runningGuests ?? [])])
     .flatMap((id) => model.guest(id) ?? [])
     .filter(({ vmid }) => currentState(model, entry, `guest:${vmid}`)?.state === 'nodeLost')
     .map(({ vmid }) => vmid);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
-import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** The filter of the timeline page: cluster, guest, event kinds and time range. */
@@ -11,7 +11,7 @@ export type TimelineRange = (typeof timelineRanges)[number];
 
 /** Validates a filter that is restored from a page key. */
 export const timelineChoiceSchema = z.object({
-  /** A cluster's record ID, or {@link everyCluster}. */
+  /** A cluster's record ID, or {@link allClusters}. */
   cluster: z.string().max(400),
   guest: z.number().int().nullable(),
   kinds: z.array(z.enum(fleetEventKinds)).readonly(),
@@ -31,7 +31,7 @@ export const rangeMs: Readonly<Record<TimelineRange, number>> = {
 
 /** Returns the connected clusters that match a filter. */
 export function chosenClusters(model: FleetModel, choice: TimelineChoice): readonly ClusterEntry[] {
-  if (choice.cluster === everyCluster) return model.clusters();
+  if (choice.cluster === allClusters) return model.clusters();
   const entry = model.clusterEntry(choice.cluster);
   return entry === undefined ? [] : [entry];
 }

@@ -3,7 +3,7 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { clusterDisplayName, allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
@@ -46,7 +46,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
   const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, snapshot, window, nameOf });
   const [only] = entries;
-  const isAlone = choice.cluster !== everyCluster;
+  const isAlone = choice.cluster !== allClusters;
   const scope = isAlone
     ? only === undefined
       ? timelinePageMessages.unknownCluster()
@@ -136,7 +136,7 @@ function drawnSpan(
 }
 
 function freshnessOf({ model, choice, nowMs }: TimelineFacts, entries: readonly ClusterEntry[]): StateView {
-  if (choice.cluster === everyCluster)
+  if (choice.cluster === allClusters)
     return stateView(
       timelinePageMessages.clusterCount.message({ count: entries.length }),
       'calm',
@@ -212,7 +212,7 @@ function bannersOf({ model, snapshot }: TimelineFacts, entries: readonly Cluster
         buttons: [],
         sinceMs: null,
       };
-    const { what, why, next, buttons } = explainFleetError(error, { connectionName: name, connectionId });
+    const { summary: what, cause: why, nextStep: next, buttons } = explainFleetError(error, { connectionName: name, connectionId });
     return {
       id,
       tone: 'unknown',

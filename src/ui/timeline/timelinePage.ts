@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type FleetEventKind, fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { PageInput } from '../../contract/page.ts';
-import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { watchBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
@@ -21,7 +21,7 @@ const refreshMs = 5_000;
 /** Returns the page key with the initial filter for a cluster (`null` for all clusters) and, optionally, a guest. */
 export function aboutTimeline(cluster: string | null, guest: number | null): string {
   const choice: TimelineChoice = {
-    cluster: cluster ?? everyCluster,
+    cluster: cluster ?? allClusters,
     guest,
     kinds: [...fleetEventKinds],
     range: guest === null ? 'hour' : 'day',

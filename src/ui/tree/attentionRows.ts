@@ -1,6 +1,6 @@
 import { type Alarm, isPersistent } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
+import { failoverCountdowns, failoverOf } from '../../domain/alarms/failover.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { badgeLetter, spoken, threeFacts, toneLabels } from '../text/rowWords.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
@@ -19,10 +19,10 @@ export function attentionRow(
 ): RenderedRow | undefined {
   const own = memberRow(model, recordId, place);
   if (own === undefined) return undefined;
-  const alarms = model.alarms.of(place.clusterId);
+  const alarms = model.alarms.forCluster(place.clusterId);
   const records = recordsInRow(model, recordId);
   const isWell = !records.some((id) => model.index(place.clusterId).problems.has(id));
-  const alarm = isWell ? alarms.find(({ about }) => records.includes(about)) : undefined;
+  const alarm = isWell ? alarms.find(({ recordId: about }) => records.includes(about)) : undefined;
   const rendered = alarm === undefined ? own : withAlarm(own, alarm);
   const next = nextOf(model, recordId, alarms, place);
   if (next === '') return rendered;
@@ -61,13 +61,13 @@ function nextOf(
   { clusterId, nowMs }: MemberPlace,
 ): string {
   const active = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isPersistent(alarm)));
-  const alarm = active.find(({ about }) => rowOf(model, about) === recordId);
+  const alarm = active.find(({ recordId: about }) => rowOf(model, about) === recordId);
   const isCutOff =
-    model.lossOf(recordId) !== undefined &&
+    model.outageOf(recordId) !== undefined &&
     active.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
   const failover = failoverOf(model, entry, recordId);
   const step = alarm?.nextStep ?? model.state(recordId)?.nextStep ?? null;
-  return threeFacts([...(failover === null ? [] : failoverFacts(failover, nowMs)), step]);
+  return threeFacts([...(failover === null ? [] : failoverCountdowns(failover, nowMs)), step]);
 }

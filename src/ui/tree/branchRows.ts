@@ -1,7 +1,7 @@
 import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterIndex, IndexLink } from '../../domain/model/clusterIndex.ts';
+import type { ClusterIndex, IndexedFields } from '../../domain/model/clusterIndex.ts';
 import { type MemberKind, Tally } from '../../domain/model/judgement.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
@@ -56,7 +56,7 @@ export function branchRow(
       : (minority ?? index.tallies[kind]);
   const { label, extra } = titleOf(index, categories[name].label, kind, rows);
   // Templates never run, so they are not counted as guests without HA.
-  const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.link(rowId)?.template).length : 0;
+  const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.fields(rowId)?.template).length : 0;
   const { facts, tone, icon } = rollUp(entry, name, tally, templates, isMemory);
   const apart = templates === 0 ? null : treeMessages.templateCount({ count: templates });
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
@@ -89,9 +89,9 @@ function titleOf(
   const isPart = rows.length > 0 && rows.length < index.ids[kind].size;
   if (kind !== 'guest')
     return { label: isPart && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
-  const isWithoutHa = (link: IndexLink | undefined) =>
+  const isWithoutHa = (link: IndexedFields | undefined) =>
     link?.template === true || link?.haManaged === 'notManaged';
-  if (isPart && rows.every(({ rowId }) => isWithoutHa(index.link(rowId))))
+  if (isPart && rows.every(({ rowId }) => isWithoutHa(index.fields(rowId))))
     return { label: treeMessages.guestsWithoutHa(), extra: [] };
   const { notManaged, unknown } = index.guestCounts;
   return {
@@ -123,7 +123,7 @@ function rollUp(
   const memory = offered.length === 0 ? [treeMessages.lastKnown()] : [];
   const mentioned = isOld
     ? memory
-    : tally.buckets.filter(({ tone }) => toneRank[tone] >= 2).map(({ category: word, count }) => `${count} ${word}`);
+    : tally.categories.filter(({ tone }) => toneRank[tone] >= 2).map(({ category: word, count }) => `${count} ${word}`);
   const own = isOld && tally.total > 0 ? 'unknown' : tally.worst;
   const tone = (droppedRows > 0 || hidden !== null) && toneRank[own] < toneRank.unknown ? 'unknown' : own;
   return {

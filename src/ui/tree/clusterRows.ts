@@ -72,7 +72,7 @@ function clusterFacts(
   nowMs: number,
 ): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
-  const alarms = model.alarms.of(clusterId);
+  const alarms = model.alarms.forCluster(clusterId);
   const active = alarms.filter((one) => !isPersistent(one));
   const { alarm, count } = mergeLeadingAlarms(active) ?? {};
   const { label, sinceMs } = freshness;

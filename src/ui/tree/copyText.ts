@@ -74,7 +74,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   const context = model.context(clusterId, nowMs);
   if (entry === undefined || context === undefined) return null;
   const { tallies, problems } = model.index(clusterId);
-  const alarms = model.alarms.of(clusterId);
+  const alarms = model.alarms.forCluster(clusterId);
   const state = clusterState(model, context, clusterId);
   const isStandalone = context.cluster.quorum.state === 'standalone';
   const lines = [
@@ -92,7 +92,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     lines.push(
       '',
       `${haStatusMessages.alarms()}:`,
-      ...alarms.map((alarm) => `- ${ticketText(alarmHeadline(alarm, nowMs))}: ${ticketText(alarm.meaning, 600)}`),
+      ...alarms.map((alarm) => `- ${ticketText(alarmHeadline(alarm, nowMs))}: ${ticketText(alarm.explanation, 600)}`),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
     const shown = model.state(id);

@@ -154,7 +154,7 @@ class ModelTree implements FleetTree {
   /** Invalidates the subjects of a cluster's alarms, whose rows depend on which alarm is the cluster's headline. */
   #touchSubjects(clusterId: string, rows: Set<string>): void {
     if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
-    for (const { about } of this.#model.alarms.of(clusterId))
+    for (const { recordId: about } of this.#model.alarms.forCluster(clusterId))
       if (about !== clusterId) rows.add(attentionId(this.rowOf(about)));
   }
 

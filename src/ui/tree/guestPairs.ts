@@ -54,10 +54,10 @@ export function guestAddition(model: FleetModel, resourceId: string): StateView 
   const [ha, own] = [model.state(resourceId), model.state(guestId)];
   if (ha === undefined || own === undefined) return undefined;
   if (own.code === ha.code && deepEqual(own.params, ha.params)) return undefined;
-  const isOnLostNode = model.isLost(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null);
+  const isOnLostNode = model.isOffline(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null);
   // The guest list lags behind while HA is moving or starting a guest.
-  if (ha.tone === 'busy' || isOnLostNode || model.isMemory(guestId)) return undefined;
-  const state = model.isMemory(resourceId) ? null : model.resource(resourceId)?.state;
+  if (ha.tone === 'busy' || isOnLostNode || model.isStale(guestId)) return undefined;
+  const state = model.isStale(resourceId) ? null : model.resource(resourceId)?.state;
   return state != null && implied[state]?.includes(own.code) === true ? undefined : own;
 }
 

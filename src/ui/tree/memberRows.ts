@@ -1,10 +1,10 @@
 import { formatPercent } from '../../base/format.ts';
 import {
   type Failover,
-  failoverFacts,
+  failoverCountdowns,
   failoverMarks,
   failoverOf,
-  isCounting,
+  isCountdownActive,
 } from '../../domain/alarms/failover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -12,10 +12,10 @@ import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
-import { nodeRowLabel, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { nodeRowLabel, isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
-import { freeText } from '../../domain/states/storageStates.ts';
+import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { offTags } from '../operations/offWords.ts';
@@ -68,7 +68,7 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
       id: rowId,
       icon: state.icon === 'blank' ? null : state.icon,
       tone: state.tone,
-      isMemory: state.tone === 'unknown' && model.isMemory(recordId),
+      isMemory: state.tone === 'unknown' && model.isStale(recordId),
       collapsible: 'none',
       clusterName: clusterDisplayName(model, entry),
     } as const,
@@ -81,7 +81,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const base = memberBase(model, id, place);
   if (node === undefined || base === undefined) return undefined;
   const { state, entry } = base;
-  const lost = isNodeLost(node) === true;
+  const lost = isNodeOffline(node) === true;
   const resources = model.index(place.clusterId).resourcesOn(node.name).size;
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
   // In the Nodes category, show only the state. The duration and the next steps appear under "Needs Attention".
@@ -94,7 +94,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const lrm =
     node.lrm === null
       ? null
-      : lrmState(node.lrm, { newestReportS: null, clockOffsetMs: 0, busy: null, haUsed: true }).label;
+      : lrmState(node.lrm, { latestReportS: null, clockOffsetMs: 0, pendingResources: null, haUsed: true }).label;
   const hasHa =
     resources > 0 && !(lost && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
   const load =
@@ -102,11 +102,11 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const quiet = state.tone === 'calm' && state.icon === 'server';
   const facts = quiet
     ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), hasHa, load]
-    : [status, ...steps, isMaster && !lost && !model.isMemory(id) ? treeMessages.master() : null, hasHa];
+    : [status, ...steps, isMaster && !lost && !model.isStale(id) ? treeMessages.master() : null, hasHa];
   const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
     ticks: !isListed && state.sinceMs !== null,
-    counts: failover !== null && isCounting(failover, place.nowMs),
+    counts: failover !== null && isCountdownActive(failover, place.nowMs),
     row: toRow({
       ...base.parts,
       label: nameText(node.name),
@@ -120,10 +120,10 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
 
 function countdownFacts(failover: Failover, nowMs: number): RowFact[] {
   const marks = failoverMarks(failover);
-  return failoverFacts(failover, nowMs).map((text, index) => {
+  return failoverCountdowns(failover, nowMs).map((text, index) => {
     const mark = marks[index];
     if (mark === undefined || mark.atMs <= nowMs) return text;
-    return { text, accessibleText: treeMessages.accessibleCountdown({ event: mark.what }) };
+    return { text, accessibleText: treeMessages.accessibleCountdown({ event: mark.event }) };
   });
 }
 
@@ -192,7 +192,7 @@ function storageRow(model: FleetModel, id: string, place: MemberPlace): Rendered
     row: toRow({
       ...base.parts,
       label: storageLabel(storage),
-      facts: [base.state.label, freeText(storage), storage.node === null ? treeMessages.shared() : null],
+      facts: [base.state.label, formatFreeSpace(storage), storage.node === null ? treeMessages.shared() : null],
       contextValue: `storage${base.demo}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },

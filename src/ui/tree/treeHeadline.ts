@@ -1,6 +1,6 @@
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { alarmBrief } from '../../domain/notifications/alarmBrief.ts';
+import { alarmSummary } from '../../domain/notifications/alarmBrief.ts';
 import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { categoryNames } from './treeCategories.ts';
@@ -33,7 +33,7 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
     );
     parts.push(filterMessage(matches.filter, matches.count, total));
   }
-  return [...parts, alarmBrief(model)].join(' ').trim();
+  return [...parts, alarmSummary(model)].join(' ').trim();
 }
 
 const maxNamedAlarms = 4;
@@ -41,7 +41,7 @@ const maxNamedAlarms = 4;
 /** Returns the view's badge: the number of unacknowledged critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
   const loud = model.alarms
-    .leading()
+    .prominent()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
   const named = loud.slice(0, maxNamedAlarms).map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
   const more = loud.length - named.length;

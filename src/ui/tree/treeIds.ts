@@ -1,4 +1,4 @@
-import { parseConsoleId, toConsoleId } from '../../domain/model/fleetIds.ts';
+import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
 import { type CategoryName, categoryNames, type NoteKind } from './treeCategories.ts';
 
@@ -49,8 +49,8 @@ export function attentionId(recordId: string): string {
 
 /** Returns the id of the record that an {@link attentionId} row links to. */
 export function attentionTarget(rowId: string): string | null {
-  const parsed = parseConsoleId(rowId);
-  return parsed === null ? null : toConsoleId(parsed.connectionId, parsed.recordId);
+  const parsed = parseFleetId(rowId);
+  return parsed === null ? null : toFleetId(parsed.connectionId, parsed.recordId);
 }
 
 /** A branch of a cluster: a category, or one group of its guests. */

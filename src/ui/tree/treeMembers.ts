@@ -104,14 +104,14 @@ export class TreeMembers {
   /** Returns the visible records that have a problem or are the subject of an alarm, in the order of their alarms. */
   attention(clusterId: string): readonly string[] {
     const model = this.#model;
-    const alarms = model.alarms.of(clusterId);
+    const alarms = model.alarms.forCluster(clusterId);
     const subjects = alarms
-      .filter((alarm) => !isPersistent(alarm) && model.state(alarm.about) !== undefined)
-      .map(({ about }) => about);
+      .filter((alarm) => !isPersistent(alarm) && model.state(alarm.recordId) !== undefined)
+      .map(({ recordId: about }) => about);
     const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
     const problems = [...rows].filter((id) => this.#matches.isShown(id));
     const ranks = new Map<string, number>();
-    for (const [rank, { about, kind, guests }] of alarms.entries())
+    for (const [rank, { recordId: about, kind, guests }] of alarms.entries())
       for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [about])
         if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
     // Records affected by another record's alarm are ranked between failures and risks.

@@ -108,7 +108,7 @@ export class TreeRenderer {
     const name = categoryNames.find((candidate) => candidate === parts[0]);
     if (name === undefined) return undefined;
     return renderNote(id, last as NoteKind, entry.record, name, (serverMs) =>
-      this.#model.toConsoleTime(entry.connection.id, serverMs),
+      this.#model.toLocalTime(entry.connection.id, serverMs),
     );
   }
 }

@@ -9,7 +9,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverOf } from '../../domain/alarms/failover.ts';
-import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
+import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
@@ -21,7 +21,7 @@ import { describeRule } from '../../domain/states/placementStates.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
-import { freeText } from '../../domain/states/storageStates.ts';
+import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { describeMissingPrivilege } from '../../ha/checks/hiddenParts.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
@@ -141,7 +141,7 @@ function clusterLines(
 ): FactLine[] {
   const { cluster } = context;
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
-  const troubles = model.alarms.of(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
+  const troubles = model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, nowMs));
   return [
     [haStatusMessages.quorum(), context.quorum.label],
     [
@@ -158,8 +158,8 @@ function clusterLines(
     [haStatusMessages.haStack(), stateText(context.fencing, nowMs)],
     [haStatusMessages.alarms(), troubles.length === 0 ? undefined : troubles.join('; ')],
     [commonMessages.cpu(), cpuText(cpu)],
-    [commonMessages.memory(), roomText(memory)],
-    [haStatusMessages.guestStorage(), roomText(storage)],
+    [commonMessages.memory(), freeCapacityText(memory)],
+    [haStatusMessages.guestStorage(), freeCapacityText(storage)],
     [treeTooltipMessages.proxmoxVersion(), cluster.pveVersion],
     [treeTooltipMessages.duplicateOf(), cluster.duplicateOf ?? undefined],
     [treeTooltipMessages.missingPrivileges(), missingPrivilegesText(cluster)],
@@ -204,7 +204,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   const storage = model.storage(id);
   if (storage !== undefined) {
     return [
-      [treeTooltipMessages.space(), freeText(storage)],
+      [treeTooltipMessages.space(), formatFreeSpace(storage)],
       [commonMessages.type(), storage.type],
       [commonMessages.content(), storage.content.length === 0 ? null : storage.content.join(', ')],
       [
@@ -266,7 +266,7 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const entry = model.clusterEntry(clusterId);
   const failover = entry === undefined ? null : failoverOf(model, entry, model.nodeId(clusterId, node.name));
   const formatTime =
-    failover?.isMomentKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
+    failover?.isStartKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
   const due = (mark: CountdownMark | null | undefined): string | undefined =>
     mark == null ? undefined : formatTime({ time: clockTextWithSeconds(mark.atMs) });
   return [
@@ -299,7 +299,7 @@ function resourceLines(
   clusterId: string,
   nowMs: number,
 ): FactLine[] {
-  const rules = model.rulesNaming(clusterId, resource.sid).map(({ name }) => name);
+  const rules = model.rulesReferencing(clusterId, resource.sid).map(({ name }) => name);
   const { requestState, restarts, moves, failback } = resourceConfigCells(model, clusterId, resource);
   return [
     [haTableMessages.requestState(), requestState.text],
@@ -329,7 +329,7 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
   const lines = [heading(connection.name, connectionStateView(state, nowMs).label)];
   if (state.kind === 'waiting' || state.kind === 'halted') {
     const text = explainFleetError(state.error, { connectionName: connection.name, nowMs });
-    lines.push(escapeMarkdown(capitalized(joinSentences(text.what, text.why)), 600), nextStepLine(text.next));
+    lines.push(escapeMarkdown(capitalized(joinSentences(text.summary, text.cause)), 600), nextStepLine(text.nextStep));
   } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());
   else lines.push(escapeMarkdown(connectionStateView(state, nowMs).explanation));
   if (connection.tls !== null) lines.push(facts([[haStatusMessages.tls(), tlsState(connection.tls).label]]));
@@ -353,7 +353,7 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
       connectionName: cluster.name,
       clusterName: cluster.name,
     });
-    lines.push(escapeMarkdown(joinSentences(text.why, text.next), 600));
+    lines.push(escapeMarkdown(joinSentences(text.cause, text.nextStep), 600));
   }
   if (section.droppedRows > 0) lines.push(treeTooltipMessages.droppedRows({ count: section.droppedRows }));
   return lines.join('\n\n');

@@ -8,9 +8,9 @@ export interface Usage {
   readonly cpuMs: number;
   readonly memoryMiB: number;
   /** Longest time in which nothing else could run, milliseconds. */
-  readonly stillMs: number;
+  readonly stallMs: number;
   /** CPU time of the main thread within one such standstill: what is left of it on a machine with nothing else to do. */
-  readonly stillCpuMs: number;
+  readonly stallCpuMs: number;
 }
 
 const mark = 'usage ';
@@ -36,14 +36,14 @@ function threadCpuMs(): number {
 
 const moment = () => ({ atMs: performance.now(), cpuMs: threadCpuMs() });
 let before = moment();
-let stillMs = 0;
-let stillCpuMs = 0;
+let stallMs = 0;
+let stallCpuMs = 0;
 
 /** Forgets standstills until now, such as those of loading the program, and tells when that was, epoch milliseconds. */
 export function beginUsage(): number {
   before = moment();
-  stillMs = 0;
-  stillCpuMs = 0;
+  stallMs = 0;
+  stallCpuMs = 0;
   return Date.now();
 }
 
@@ -52,8 +52,8 @@ const { BENCH_USAGE: watched } = process.env;
 if (watched === 'standstills')
   setInterval(() => {
     const now = moment();
-    stillMs = Math.max(stillMs, now.atMs - before.atMs - sampleIntervalMs);
-    stillCpuMs = Math.max(stillCpuMs, now.cpuMs - before.cpuMs);
+    stallMs = Math.max(stallMs, now.atMs - before.atMs - sampleIntervalMs);
+    stallCpuMs = Math.max(stallCpuMs, now.cpuMs - before.cpuMs);
     before = now;
   }, sampleIntervalMs).unref();
 if (watched !== undefined)
@@ -63,10 +63,10 @@ if (watched !== undefined)
       atMs: Date.now(),
       cpuMs: (user + system) / 1000,
       memoryMiB: process.memoryUsage.rss() / 1_048_576,
-      stillMs,
-      stillCpuMs,
+      stallMs,
+      stallCpuMs,
     };
     process.stderr.write(`${mark}${JSON.stringify(usage)}\n`);
-    stillMs = 0;
-    stillCpuMs = 0;
+    stallMs = 0;
+    stallCpuMs = 0;
   }, 1_000).unref();

@@ -7,12 +7,12 @@ export async function passTime<T>(
   stepMs = 100,
 ): Promise<{ readonly result: T; readonly durationMs: number }> {
   const startedMs = clock.monotonicMs();
-  let isOver = false;
+  let isFinished = false;
   const end = (): void => {
-    isOver = true;
+    isFinished = true;
   };
   under.then(end, end);
   // Real sockets need turns of the loop in which no time passes.
-  for (let turn = 1; !isOver; turn += 1) await clock.advance(turn % 20 === 0 ? stepMs : 0);
+  for (let turn = 1; !isFinished; turn += 1) await clock.advance(turn % 20 === 0 ? stepMs : 0);
   return { result: await under, durationMs: clock.monotonicMs() - startedMs };
 }

@@ -62,7 +62,7 @@ export const testlab: ClusterSpec = {
 };
 
 /** The node outside any cluster, before anybody used HA. */
-export const lonelyNode: ClusterSpec = {
+export const standaloneNode: ClusterSpec = {
   name: 'pve4',
   release: '8.4',
   standalone: true,

@@ -90,7 +90,7 @@ export class RecordingPlayer {
     if (recording === undefined) throw new Error(`there is no recording '${name}'`);
     if (step.startsWith('!')) return this.#end(recording);
     const result = await this.#ask(recording);
-    const found = answerDifferences(recording, result);
+    const found = responseDifferences(recording, result);
     if (recording.task === undefined || result.status !== 200) return label(name, found);
     const upid = String(result.json().data);
     this.#tasks.set(name, upid);
@@ -102,7 +102,7 @@ export class RecordingPlayer {
   async #end({ name, end, log = [] }: OperationRecording): Promise<string[]> {
     const upid = this.#tasks.get(name) ?? '';
     if (!upid.startsWith('UPID:')) return [`${name}: no task`];
-    const status = await this.pve.endOf(upid);
+    const status = await this.pve.taskResult(upid);
     const lines = await this.pve.taskLog(upid);
     return label(name, [
       ...(end === undefined || plain(status) === plain(end)
@@ -141,12 +141,12 @@ export class RecordingPlayer {
   }
 
   async #readerHeaders(): Promise<Record<string, string>> {
-    const made = await this.pve.admin('/tokens', {
+    const created = await this.pve.admin('/tokens', {
       action: 'set',
       id: 'auditor@pve!read',
       permissions: [{ path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit'] }],
     });
-    return { authorization: `PVEAPIToken=${(JSON.parse(made.body) as { token: string }).token}` };
+    return { authorization: `PVEAPIToken=${(JSON.parse(created.body) as { token: string }).token}` };
   }
 }
 
@@ -162,15 +162,15 @@ function plain(text: string): string {
     .replace(/\d{4}_\d\d_\d\d-\d\d_\d\d_\d\d/, '…');
 }
 
-function answerDifferences(recording: OperationRecording, result: CallResult): string[] {
+function responseDifferences(recording: OperationRecording, result: CallResult): string[] {
   const { status, reason = 'OK', answer = {} } = recording;
   if (status !== result.status || reason !== result.reason)
     return [`${result.status} ${result.reason} in place of ${status} ${reason}`];
   const { data = null, errors, message } = result.json();
   const found: string[] = [];
-  const compare = (what: string, got: unknown, expected: unknown): void => {
-    if (JSON.stringify(got) !== JSON.stringify(expected))
-      found.push(`${what} ${JSON.stringify(got)} in place of ${JSON.stringify(expected)}`);
+  const compare = (what: string, actual: unknown, expected: unknown): void => {
+    if (JSON.stringify(actual) !== JSON.stringify(expected))
+      found.push(`${what} ${JSON.stringify(actual)} in place of ${JSON.stringify(expected)}`);
   };
   compare('errors', errors, answer.errors);
   if (answer.message !== undefined) compare('message', message, answer.message);
@@ -184,10 +184,10 @@ function answerDifferences(recording: OperationRecording, result: CallResult): s
     const name = Array.isArray(expected) ? ` ${nameOfRow(row as Row)}` : '';
     found.push(...shapeDifferences(shapeOf(row), shapeOf(own ?? null), `data${name}`));
     for (const key of comparedKeys)
-      compare(`${key}${name}`, steady((own as Row | null)?.[key]), steady((row as Row | null)?.[key]));
+      compare(`${key}${name}`, normalize((own as Row | null)?.[key]), normalize((row as Row | null)?.[key]));
   }
   return found.filter(
-    (text) => !unimportant.test(text) && !(recording.name.endsWith('-config') && /^data\.\w+: /.test(text)),
+    (text) => !ignoredKeys.test(text) && !(recording.name.endsWith('-config') && /^data\.\w+: /.test(text)),
   );
 }
 
@@ -224,7 +224,7 @@ const comparedKeys = [
 ];
 
 /** What a machine reports beside its state depends on its devices; what a configuration holds, on who made it. */
-const unimportant =
+const ignoredKeys =
   /data\S*(?: \S+)?\.(?:agent|nics|blockstat|tags|pressure\w+|comment|failback|balloon\w*|\w+ \(.*)(?:\.\S+)?: /;
 
 function nameOfRow(row: Row): string {
@@ -233,13 +233,13 @@ function nameOfRow(row: Row): string {
 }
 
 /** Lists of names come in any order, and texts name moments. */
-function steady(value: unknown): unknown {
+function normalize(value: unknown): unknown {
   if (typeof value === 'string') return value.replace(/\w{3} \w{3} +\d+ [\d:]{8} \d{4}/, '…');
-  if (Array.isArray(value)) return value.map(steady).sort();
+  if (Array.isArray(value)) return value.map(normalize).sort();
   if (value === null || typeof value !== 'object') return value;
   return Object.fromEntries(
     Object.entries(value)
-      .map(([key, inner]): [string, unknown] => [key, steady(inner)])
+      .map(([key, inner]): [string, unknown] => [key, normalize(inner)])
       .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 }

@@ -14,7 +14,7 @@ const act =
   (method: string, path: string, fields: Record<string, string | number> = {}): Step =>
   async (pve) => {
     const upid = String(await pve.accepted(method, path, fields));
-    if (upid.startsWith('UPID:')) await pve.endOf(upid);
+    if (upid.startsWith('UPID:')) await pve.taskResult(upid);
   };
 const start = (path: string): Step => act('POST', `/nodes/${path}/status/start`);
 const stop = (path: string): Step => act('POST', `/nodes/${path}/status/stop`);
@@ -36,7 +36,7 @@ const configure =
     }
   };
 /** A machine in which nothing hears that it is to shut down. */
-const deaf = configure(300, { acpi: '0', agent: null });
+const ignoresShutdown = configure(300, { acpi: '0', agent: null });
 /** A disk in a format that has no snapshots. */
 const raw302: readonly Step[] = [
   act('DELETE', '/nodes/pve2/qemu/302'),
@@ -48,7 +48,7 @@ const managed = { node: 'pve2', status: 'running', ha: { state: 'started', comme
 export const operationSequences: Readonly<Record<string, Sequence>> = {
   'a machine is started, reset, paused and put to disk': {
     steps: [
-      deaf,
+      ignoresShutdown,
       'qemu-current-stopped',
       'qemu-reboot-when-stopped',
       'qemu-reset-when-stopped',
@@ -115,7 +115,7 @@ export const operationSequences: Readonly<Record<string, Sequence>> = {
   },
   'a machine does not hear that it is to shut down': {
     steps: [
-      deaf,
+      ignoresShutdown,
       start('pve1/qemu/300'),
       'qemu-shutdown-timeout',
       (pve) => pve.accepted('POST', '/nodes/pve1/qemu/300/status/shutdown', { timeout: 4 }),

@@ -98,11 +98,11 @@ export class WritingClient {
   }
 
   /** Starts a task, lets it run to its end and tells how it ended. */
-  async ends(method: string, path: string, fields: Record<string, string | number> = {}): Promise<string> {
-    return this.endOf(String(await this.accepted(method, path, fields)));
+  async runTask(method: string, path: string, fields: Record<string, string | number> = {}): Promise<string> {
+    return this.taskResult(String(await this.accepted(method, path, fields)));
   }
 
-  async endOf(upid: string): Promise<string> {
+  async taskResult(upid: string): Promise<string> {
     for (let second = 0; second < 600; second += 1) {
       const status = await this.taskStatus(upid);
       if (status.status === 'stopped') return String(status.exitstatus);
@@ -120,7 +120,7 @@ export class WritingClient {
   }
 
   /** A guest as the cluster shows it once its node has told the others of it anew. */
-  async shownGuest(vmid: number): Promise<Row | undefined> {
+  async refreshedGuest(vmid: number): Promise<Row | undefined> {
     await this.seconds(11);
     return this.guest(vmid);
   }

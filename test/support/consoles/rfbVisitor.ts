@@ -2,7 +2,7 @@ import { createCipheriv } from 'node:crypto';
 import type { SocketReader } from './socketReader.ts';
 
 /** Somebody who looks at the screen of a machine over RFB, and types. */
-export class RfbVisitor {
+export class RfbClient {
   readonly #reader: SocketReader;
   width = 0;
   height = 0;
@@ -13,16 +13,16 @@ export class RfbVisitor {
   }
 
   /** Logs in. Answers with the server's verdict: 0 is good. */
-  async enter(password: string): Promise<number> {
+  async authenticate(password: string): Promise<number> {
     const { socket } = this.#reader;
     await this.#reader.take(12);
     socket.send(Buffer.from('RFB 003.008\n'));
     const [count = 0] = await this.#reader.take(1);
     const kinds = await this.#reader.take(count);
     socket.send(kinds.subarray(0, 1));
-    socket.send(answerTo(await this.#reader.take(16), password));
-    const verdict = (await this.#reader.take(4)).readUInt32BE();
-    if (verdict !== 0) return verdict;
+    socket.send(encryptChallenge(await this.#reader.take(16), password));
+    const result = (await this.#reader.take(4)).readUInt32BE();
+    if (result !== 0) return result;
     socket.send(Buffer.from([1]));
     const head = await this.#reader.take(24);
     this.width = head.readUInt16BE(0);
@@ -32,15 +32,15 @@ export class RfbVisitor {
   }
 
   /** The dots that differ from the last picture, or all of them. */
-  async requestUpdate(isForChanges: boolean): Promise<{ readonly top: number; readonly dots: Buffer }> {
+  async requestUpdate(isIncremental: boolean): Promise<{ readonly top: number; readonly pixels: Buffer }> {
     const request = Buffer.alloc(10);
-    request.set([3, isForChanges ? 1 : 0]);
+    request.set([3, isIncremental ? 1 : 0]);
     request.writeUInt16BE(this.width, 6);
     request.writeUInt16BE(this.height, 8);
     this.#reader.socket.send(request);
     const head = await this.#reader.take(16);
-    const dots = await this.#reader.take(head.readUInt16BE(8) * head.readUInt16BE(10) * 4);
-    return { top: head.readUInt16BE(6), dots };
+    const pixels = await this.#reader.take(head.readUInt16BE(8) * head.readUInt16BE(10) * 4);
+    return { top: head.readUInt16BE(6), pixels };
   }
 
   press(...keys: readonly number[]): void {
@@ -53,11 +53,11 @@ export class RfbVisitor {
   }
 }
 
-function answerTo(challenge: Buffer, password: string): Buffer {
+function encryptChallenge(challenge: Buffer, password: string): Buffer {
   const key = Buffer.from(password.padEnd(8, '\0').slice(0, 8), 'latin1').map((byte) => {
-    let turned = 0;
-    for (let bit = 0; bit < 8; bit += 1) turned |= ((byte >> bit) & 1) << (7 - bit);
-    return turned;
+    let reversed = 0;
+    for (let bit = 0; bit < 8; bit += 1) reversed |= ((byte >> bit) & 1) << (7 - bit);
+    return reversed;
   });
   const cipher = createCipheriv('des-ede3-ecb', Buffer.concat([key, key, key]), null).setAutoPadding(false);
   return cipher.update(challenge);

@@ -58,6 +58,6 @@ export class SocketReader {
 }
 
 /** What is typed, as Proxmox's terminal process takes it. */
-export function typed(text: string): string {
+export function terminalInput(text: string): string {
   return `0:${Buffer.byteLength(text)}:${text}`;
 }

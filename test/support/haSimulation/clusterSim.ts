@@ -15,7 +15,7 @@ const longestLoopS = 60;
 const lastSecond = 10_000;
 /** A batch is taken every so many loops; after the last one it goes on for so many seconds. */
 const loopsPerBatch = 5;
-const afterLastS = 500;
+const trailingSeconds = 500;
 
 /** Runs a scenario to its end and answers with everything that happened, in order. */
 export function runScenario(scenario: Scenario): HaEvent[] {
@@ -124,7 +124,7 @@ export class ClusterSim implements CommandedCluster {
     if (this.#nowS < this.#delayUntilS) return true;
     if (this.#loops % loopsPerBatch === 0) {
       const batch = this.#batches.shift();
-      if (batch === undefined && this.#nowS > this.#lastCommandS + afterLastS) return false;
+      if (batch === undefined && this.#nowS > this.#lastCommandS + trailingSeconds) return false;
       for (const command of batch ?? []) {
         this.#lastCommandS = this.#nowS;
         this.execute(command, 'cmdlist');

@@ -30,10 +30,10 @@ export function compareRun(scenario: Scenario): Conformance {
 
 function firstDifference(events: readonly HaEvent[], expected: readonly HaEvent[]): string | null {
   for (let index = 0; index < Math.max(events.length, expected.length); index += 1) {
-    const seen = textOf(events[index]);
+    const actualEvent = textOf(events[index]);
     const expectedEvent = textOf(expected[index]);
-    if (seen !== expectedEvent)
-      return `at ${expected[index]?.t ?? events[index]?.t} (event ${index + 1}): expected ${expectedEvent}, got ${seen}`;
+    if (actualEvent !== expectedEvent)
+      return `at ${expected[index]?.t ?? events[index]?.t} (event ${index + 1}): expected ${expectedEvent}, got ${actualEvent}`;
   }
   return null;
 }

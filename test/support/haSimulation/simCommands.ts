@@ -59,11 +59,11 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
   const [verb, , argument, value] = words;
   switch (verb) {
     case 'power':
-      if (saysFirst(argument, 'on', 'off')) powerOn(sim, node);
+      if (parseChoice(argument, 'on', 'off')) powerOn(sim, node);
       else powerOff(sim, node);
       return;
     case 'network':
-      node.network = saysFirst(argument, 'on', 'off');
+      node.network = parseChoice(argument, 'on', 'off');
       return;
     case 'reboot':
     case 'shutdown':
@@ -79,8 +79,8 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
       executeOnCrm(sim, node, words.slice(2));
       return;
     case 'cfs':
-      if (saysFirst(argument, 'rw', 'update')) node.cannotReadWrite = saysFirst(value, 'fail', 'work');
-      else node.cannotUpdate = saysFirst(value, 'fail', 'work');
+      if (parseChoice(argument, 'rw', 'update')) node.cannotReadWrite = parseChoice(value, 'fail', 'work');
+      else node.cannotUpdate = parseChoice(value, 'fail', 'work');
       return;
     case 'pve-manager-version':
       if (argument !== 'set' || value === undefined) throw new SimulationAbort('there is no version to set');
@@ -92,7 +92,7 @@ function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly 
 }
 
 /** Whether the first of the two words that an order knows here was given; any other word, or none, ends the run. */
-function saysFirst(word: string | undefined, first: string, second: string): boolean {
+function parseChoice(word: string | undefined, first: string, second: string): boolean {
   if (word !== first && word !== second) throw new SimulationAbort(`neither ${first} nor ${second}`);
   return word === first;
 }

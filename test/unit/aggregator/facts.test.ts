@@ -8,7 +8,7 @@ import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { buildCluster, buildGuest, buildLostNode, buildNode } from '../../support/fleetBuilders.ts';
+import { buildCluster, buildGuest, buildOfflineNode, buildNode } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { failure } from './collect/harness.ts';
 
@@ -31,7 +31,7 @@ async function factsOf(responses: Readonly<Record<string, unknown>>, guest: Part
   const records = {
     ...emptyRecords(),
     clusters: [buildCluster()],
-    nodes: [buildNode('pve1'), buildLostNode('pve2', clock.now())],
+    nodes: [buildNode('pve1'), buildOfflineNode('pve2', clock.now())],
     guests: [buildGuest(101, guest)],
   };
   const paths = { key: 'prod', get };

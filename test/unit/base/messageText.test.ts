@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { messageText } from '../../../src/base/messageText.ts';
-import { errorSentence } from '../../../src/domain/text/errorText.ts';
+import { formatFleetError } from '../../../src/domain/text/errorText.ts';
 import { buildError } from '../../support/fleetBuilders.ts';
 
 /** The sequences that VS Code renders as a link or an icon: `](` and `$(`. */
@@ -21,7 +21,7 @@ describe('escaping of editor messages', () => {
   for (const name of hostile) {
     it(`produces no link or icon for ${JSON.stringify(name)}`, () => {
       assert.doesNotMatch(messageText(name), live);
-      const reported = errorSentence(buildError({ code: 'httpError', message: name }), {
+      const reported = formatFleetError(buildError({ code: 'httpError', message: name }), {
         connectionName: name,
         clusterName: name,
       });

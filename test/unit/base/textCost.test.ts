@@ -3,7 +3,7 @@ import { inspectUserData } from '../../../src/aggregator/changes/guest/cloudInit
 import { redactText } from '../../../src/base/redact.ts';
 import { htmlTitle } from '../../../src/http/html.ts';
 import { readableConfig } from '../../../src/pve/guestDetail.ts';
-import { assertGrowsWithSize } from '../../support/growth.ts';
+import { assertLinearTime } from '../../support/growth.ts';
 
 /** Pattern prefixes that are repeated to provoke backtracking, and long runs without whitespace. */
 const pieces = [
@@ -49,20 +49,20 @@ describe('the time to process untrusted text', () => {
   for (const [where, read] of Object.entries(readers))
     it(`is linear in its length for ${where}`, () => {
       for (const piece of pieces)
-        assertGrowsWithSize(JSON.stringify(piece), (size) =>
+        assertLinearTime(JSON.stringify(piece), (size) =>
           read(piece.repeat(Math.ceil(size / piece.length))),
         );
     }).timeout(60_000);
 
   it('is linear in the number of secrets in an audit entry', () => {
-    assertGrowsWithSize('secrets', (size) => {
+    assertLinearTime('secrets', (size) => {
       const secrets = Array.from({ length: size / 20 }, (_, index) => `secret-${index}-of-many`);
       scrub({ passwords: secrets, notes: secrets.join(' ') });
     });
   }).timeout(60_000);
 
   it('is linear in the number of cloud-config keys', () => {
-    assertGrowsWithSize(
+    assertLinearTime(
       'keys',
       (size) => {
         inspectUserData({
@@ -75,7 +75,7 @@ describe('the time to process untrusted text', () => {
 
   for (const piece of ['[', '{a: ', '- ', '- ['])
     it(`is linear for a cloud-config that repeats ${JSON.stringify(piece)}`, () => {
-      assertGrowsWithSize('levels', (size) => {
+      assertLinearTime('levels', (size) => {
         inspectUserData({ user_data: piece.repeat(size / piece.length) });
       });
     }).timeout(60_000);

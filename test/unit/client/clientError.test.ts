@@ -6,7 +6,7 @@ import { replyFailure } from '../../../src/client/clientError.ts';
 import { clientMessages } from '../../../src/client/clientMessages.ts';
 import type { FleetError } from '../../../src/contract/model/fleetError.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
-import { errorSentence } from '../../../src/domain/text/errorText.ts';
+import { formatFleetError } from '../../../src/domain/text/errorText.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
@@ -92,7 +92,7 @@ describe('an HTTP error status', () => {
 });
 
 describe('a lockout after wrong keys', () => {
-  const words = (failure: FleetError) => errorSentence(failure, { connectionName: 'prod-api' });
+  const words = (failure: FleetError) => formatFleetError(failure, { connectionName: 'prod-api' });
 
   it('also applies to the correct key on proxbox-api', () => {
     const detail = 'Too many failed authentication attempts. Please try again later.';

@@ -85,11 +85,11 @@ describe('a snapshot that is sent cluster by cluster', () => {
         const isNext = store.applyDelta(buildDelta(seq, upserted, removed, { epoch: 'run' }), builtAtMs);
         assert.equal(isNext, true);
         for (const part of partsOf(key, now.get(key) as FleetRecords)) {
-          assert.equal(store.isWhole, false);
+          assert.equal(store.isComplete, false);
           store.applyPart(part);
         }
       }
-      assert.equal(store.isWhole, true);
+      assert.equal(store.isComplete, true);
       const whole = new FleetStore();
       whole.applySnapshot(buildSnapshot(joined(now.values())), builtAtMs);
       assert.deepEqual(contents(store), contents(whole), `seed ${seed}`);
@@ -115,9 +115,9 @@ describe('a snapshot that is sent cluster by cluster', () => {
     store.applySnapshot(buildSnapshot(all, { epoch: 'run', seq: 0 }), builtAtMs);
     store.beginParts(buildSnapshot(all, { epoch: 'run', seq: 1 }), builtAtMs);
     for (const part of partsOf('a', picture('a', range(100, 3)))) store.applyPart(part);
-    assert.equal(store.isWhole, false);
+    assert.equal(store.isComplete, false);
     store.applyDelta(buildDelta(2, {}, ['cluster:b', 'guest:b/200'], { epoch: 'run' }), builtAtMs);
-    assert.equal(store.isWhole, true);
+    assert.equal(store.isComplete, true);
     assert.deepEqual(
       [store.list('clusters').size, store.list('nodes').size, store.list('guests').size],
       [1, 1, 3],
@@ -131,7 +131,7 @@ describe('a snapshot that is sent cluster by cluster', () => {
     const unread = buildCluster('a', { freshness: { lastSuccessMs: null } });
     store.beginParts(buildSnapshot({ clusters: [unread] }, { epoch: 'run' }), builtAtMs);
     for (const part of partsOf('a', { ...emptyRecords(), clusters: [unread] })) store.applyPart(part);
-    assert.deepEqual([store.isWhole, store.list('guests').size], [true, 10]);
+    assert.deepEqual([store.isComplete, store.list('guests').size], [true, 10]);
     store.applyDelta(
       buildDelta(2, { clusters: records.clusters, guests: records.guests.slice(1) }, [], { epoch: 'run' }),
       builtAtMs,

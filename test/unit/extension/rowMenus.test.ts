@@ -121,8 +121,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
     const person = { ...me, permissions: [...me.permissions], ...permissionOverrides };
     model.setPermissions('demo', {
       connectionName: 'Office',
-      nameCluster: (key: string) => key,
-      isOffered: true,
+      clusterNameOf: (key: string) => key,
+      supportsChanges: true,
       me: person,
     });
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuTags(model, id)];

@@ -121,7 +121,7 @@ describe('a server behind a proxy', () => {
     assert.deepEqual(proxy.requests, [
       { target: `pve.test:${port}`, authorization: `Basic ${btoa('mira:p@ss')}` },
     ]);
-    assert.ok(proxy.passed.length > 0 && !proxy.passed.includes(key));
+    assert.ok(proxy.tunneledData.length > 0 && !proxy.tunneledData.includes(key));
   });
 
   it('must still have a certificate for its name', async () => {

@@ -5,26 +5,26 @@ import { nodeState } from '../../../src/domain/states/nodeStates.ts';
 import { stateText } from '../../../src/domain/states/states.ts';
 import {
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
-import { ShownHaStatus } from '../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../support/shownHaStatus.ts';
 import { openModel } from './support.ts';
 
 describe('a node that went offline before monitoring started', () => {
   const facts = { resources: 2, clockOffsetMs: 0 };
   const stateLabel = (lastOnlineMs: number | null): string => {
-    const node = buildLostNode('pve3', builtAtMs - 1_000, { lastOnlineMs });
+    const node = buildOfflineNode('pve3', builtAtMs - 1_000, { lastOnlineMs });
     return stateText(nodeState(node, facts), builtAtMs, 'stopwatch');
   };
 
   it('shows a minimum duration', () => {
     assert.equal(stateLabel(null), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
     assert.equal(stateLabel(builtAtMs - 600_000), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
-    const empty = nodeState(buildLostNode('pve3', builtAtMs, { lastOnlineMs: null }), {
+    const empty = nodeState(buildOfflineNode('pve3', builtAtMs, { lastOnlineMs: null }), {
       ...facts,
       resources: 0,
     });
@@ -49,7 +49,7 @@ describe('the age of an LRM report', () => {
     );
     const cluster = { master: buildMaster({ timestampS: masterS }) };
     const { model } = openModel({ server: { ...buildFleet('prod', cluster), nodes, resources: [] } });
-    const page = new ShownHaStatus(model, 'cluster:server.prod').whole(builtAtMs);
+    const page = new HaStatusHarness(model, 'cluster:server.prod').whole(builtAtMs);
     return page.tables.nodes.rows.find(({ id }) => id.endsWith('/pve1'))?.cells.lrm?.text;
   };
   const nowS = builtAtMs / 1000;

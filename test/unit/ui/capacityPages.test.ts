@@ -179,7 +179,7 @@ describe('the storage page', () => {
       demo: { ...buildFleet('prod'), storages, guests: [buildGuest(101, { name: 'db' })] },
     });
     const requests: unknown[] = [];
-    only(bench).answers = (path, query) => {
+    only(bench).responder = (path, query) => {
       requests.push([path, query]);
       return {
         serverTimeMs: builtAtMs,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import { clusterCapacity, cpuText, roomText } from '../../../src/domain/fleet/clusterCapacity.ts';
+import { clusterCapacity, cpuText, freeCapacityText } from '../../../src/domain/fleet/clusterCapacity.ts';
 import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { labelMessages } from '../../../src/domain/text/labelMessages.ts';
 import {
   buildCluster,
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildStorage,
   builtAtMs,
@@ -18,7 +18,7 @@ const gib = 2 ** 30;
 function capacity(records: Partial<FleetRecords>): (string | null)[] {
   const { model } = openModel({ demo: { ...buildFleet('prod'), ...records } });
   const { cpu, memory, storage } = clusterCapacity(model, 'cluster:demo.prod');
-  return [cpuText(cpu), roomText(memory), roomText(storage)];
+  return [cpuText(cpu), freeCapacityText(memory), freeCapacityText(storage)];
 }
 
 const cpuUsage = (percent: string, count: number): string =>
@@ -44,7 +44,7 @@ describe('the capacity of a cluster', () => {
   });
 
   it('excludes offline nodes and has no total if a value is missing', () => {
-    const lost = buildLostNode('pve2', builtAtMs);
+    const lost = buildOfflineNode('pve2', builtAtMs);
     assert.deepEqual(capacity({ nodes: [node('pve1'), lost], storages: [] }), [
       cpuUsage('50%', 8),
       freeSpace('8 GiB', '32 GiB'),

@@ -28,7 +28,7 @@ const task = {
 async function open(place: string | null, reply: object) {
   const bench = openModel({ demo: buildFleet('prod') });
   const queries: Readonly<Record<string, string>>[] = [];
-  only(bench).answers = (path, query) => {
+  only(bench).responder = (path, query) => {
     assert.equal(path, '/fleet/failed-tasks');
     queries.push(query);
     return { serverTimeMs: builtAtMs, ...reply };
@@ -81,7 +81,7 @@ describe('failed tasks', () => {
 
   it('are queried as soon as the cluster is loaded, as after a window reload', async () => {
     const bench = openModel({ demo: joinFleets() });
-    only(bench).answers = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
+    only(bench).responder = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
     const page = openTasksPage(aboutFailedTasks('cluster:demo.prod'), {
       model: bench.model,
       clock: bench.clock,
@@ -118,7 +118,7 @@ describe('failed tasks', () => {
         failedTaskMessages.truncated({ node: 'pve1', cluster: 'prod' }),
       ].join(' '),
     );
-    only(bench).answers = () => {
+    only(bench).responder = () => {
       throw new Error('no such route');
     };
     void page.handle({ kind: 'input', name: 'range', value: 'day' });

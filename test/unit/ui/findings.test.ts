@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
-import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
-import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
+import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
+import { FindingsMonitor } from '../../../src/domain/prediction/findingsWatch.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { formatNames } from '../../../src/ha/checks/findingText.ts';
 import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
@@ -18,7 +18,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../support/fleetBuilders.ts';
-import { ShownHaStatus } from '../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../support/shownHaStatus.ts';
 import { only, openModel } from './support.ts';
 
 const prod = 'cluster:demo.prod';
@@ -34,7 +34,7 @@ async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
   const bench = openModel({ demo: records });
   // Let the model emit its initial change before the watch starts.
   await bench.clock.advance(300);
-  const watch = new FindingsWatch(bench.model, bench.clock, () => limitMs);
+  const watch = new FindingsMonitor(bench.model, bench.clock, () => limitMs);
   const checks: string[] = [];
   watch.onDidCheck((id) => checks.push(id));
   await bench.clock.advance(2_500);
@@ -141,11 +141,11 @@ describe('findings on the HA status page', () => {
   it('are reported as absent only after a check', async () => {
     const { model } = openModel({ demo: faultless() });
     assert.equal(
-      new ShownHaStatus(model, prod).whole(builtAtMs).tables.findings.empty,
+      new HaStatusHarness(model, prod).whole(builtAtMs).tables.findings.empty,
       haTableMessages.notChecked(),
     );
     const bench = await watched(faultless());
-    const { findings } = new ShownHaStatus(bench.model, prod).whole(builtAtMs).tables;
+    const { findings } = new HaStatusHarness(bench.model, prod).whole(builtAtMs).tables;
     assert.deepEqual([findings.rows.length, findings.empty], [0, haTableMessages.noFindings()]);
     bench.end();
   });
@@ -156,7 +156,7 @@ describe('findings on the HA status page', () => {
       rules: [outside, buildRule('gone', { affinity: 'positive', resources: ['vm:102', 'vm:999'] })],
       guests: [...faultless().guests, buildGuest(300, { haManaged: 'notManaged' })],
     });
-    const { rows, title } = new ShownHaStatus(bench.model, prod).whole(builtAtMs).tables.findings;
+    const { rows, title } = new HaStatusHarness(bench.model, prod).whole(builtAtMs).tables.findings;
     assert.equal(title, haTableMessages.findings());
     assert.deepEqual(
       rows.map(({ tone }) => tone),
@@ -178,7 +178,7 @@ describe('findings on the HA status page', () => {
 
   it('are patched when they change and removed when the data is stale', async () => {
     const bench = await watched(joinFleets(faultless('prod'), faultless('lab')));
-    const view = new ShownHaStatus(bench.model, everyCluster);
+    const view = new HaStatusHarness(bench.model, allClusters);
     view.whole(builtAtMs);
     const patches: { upserted: number; removed: number; empty: string }[] = [];
     bench.model.onDidChange(() => {

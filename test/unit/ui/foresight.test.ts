@@ -3,12 +3,12 @@ import type { Clock } from '../../../src/base/clock.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestLocalResources } from '../../../src/contract/model/guestTies.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
-import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
+import { PredictionChangeDetector } from '../../../src/domain/prediction/decidingRecords.ts';
 import { snapshotForPrediction } from '../../../src/domain/prediction/pictureOf.ts';
 import { PredictionMonitor } from '../../../src/domain/prediction/survivalWatch.ts';
 import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
-import { nodesToLose, evaluateFailureTolerance } from '../../../src/domain/states/survival.ts';
+import { nodesToSimulate, evaluateFailureTolerance } from '../../../src/domain/states/survival.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
@@ -33,7 +33,7 @@ import { gib, guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts
 
 const stateOf = (snapshot: ReturnType<typeof pictureWith>) =>
   evaluateFailureTolerance(
-    nodesToLose(snapshot).map((node) => whatIf(snapshot, [node])),
+    nodesToSimulate(snapshot).map((node) => whatIf(snapshot, [node])),
     unreportedInputs(snapshot),
   );
 
@@ -83,7 +83,7 @@ describe('node failure tolerance', () => {
         'warn',
       ],
     );
-    assert.deepEqual(tight.stranded, [failureToleranceMessages.lowMemoryDetail(shortage)]);
+    assert.deepEqual(tight.details, [failureToleranceMessages.lowMemoryDetail(shortage)]);
     const gaveUp = service(103, 'pve3', { crmState: 'error', state: 'error' });
     const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), gaveUp] }));
     assert.equal(state.label, notTolerated(cannotStart('pve3')));
@@ -138,7 +138,7 @@ describe('node failure tolerance', () => {
     assert.equal(stateOf(pictureWith()).badge, failureToleranceMessages.toleratedBadge());
     const stranding = stateOf(pictureWith({ rules: [strict] }));
     assert.equal(stranding.badge, oneGuestDownBadge);
-    assert.deepEqual(stranding.stranded, [
+    assert.deepEqual(stranding.details, [
       `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
     ]);
     const snapshot = pictureWith();
@@ -399,10 +399,10 @@ describe('the records that invalidate a prediction', () => {
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const [{ id } = { id: '' }] = model.clusters();
-    const deciding = new DecidingRecords(model);
-    deciding.note(id);
+    const deciding = new PredictionChangeDetector(model);
+    deciding.track(id);
     const reported: string[][] = [];
-    const subscription = model.onDidChange((change) => reported.push([...deciding.touched(change)]));
+    const subscription = model.onDidChange((change) => reported.push([...deciding.changedClusters(change)]));
     const seenAfter = async (fields: Partial<Guest>): Promise<string[]> => {
       reported.length = 0;
       connection.change({ guests: [guest(102, 'pve2', fields)] });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
-import { buildError, buildLostNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
+import { buildError, buildOfflineNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
 import { openNotificationFixture } from '../domain/notifications/support.ts';
 import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 
@@ -9,10 +9,10 @@ import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
   const bench = await openNotificationFixture({ cluster: { sections } });
   const tree = createFleetTree(bench.model, bench.clock);
-  await bench.pass(60_000);
+  await bench.advance(60_000);
   bench.texts();
-  bench.change({ quorum: { votes: 4, margin: 1 } }, { nodes: [buildLostNode('pve4', bench.clock.now())] });
-  await bench.pass(10_000);
+  bench.change({ quorum: { votes: 4, margin: 1 } }, { nodes: [buildOfflineNode('pve4', bench.clock.now())] });
+  await bench.advance(10_000);
   const reported = {
     notices: bench.texts(),
     statusBar: summarizeQuorum(bench.model, bench.clock.now()).text,

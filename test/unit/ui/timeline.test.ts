@@ -5,7 +5,7 @@ import type { EventsQuery } from '../../../src/client/timelineClient.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
 import type { Banner, TableModel } from '../../../src/contract/panels.ts';
-import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
+import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../src/domain/states/haResourceStateMessages.ts';
 import { resourceStateByName } from '../../../src/domain/states/haResourceStates.ts';
@@ -35,7 +35,7 @@ import {
   buildEvents,
   buildFleet,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -477,7 +477,7 @@ describe('timeline page', () => {
 
     it('shows guests that have been down since before the time range', async () => {
       const bench = benchWith([]);
-      only(bench).change({ nodes: [buildLostNode('pve1', ago(90))] });
+      only(bench).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
       assert.deepEqual(await stripOf(bench, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
       assert.deepEqual(await stripOf(bench, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
     });
@@ -550,7 +550,7 @@ describe('timeline page', () => {
       buildEvents([buildEvent({ atMs: ago(20), cluster: 'lab' })], {
         recorded: [{ cluster: 'lab', sinceMs: 0 }],
       });
-    const page = await pageOf(bench, { ...choice, cluster: everyCluster });
+    const page = await pageOf(bench, { ...choice, cluster: allClusters });
     assert.deepEqual(
       page.table.rows.map(({ cells }) => cells.cluster?.text),
       ['lab', 'prod'],

@@ -1,4 +1,4 @@
-import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
+import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { chooseOne } from '../../pick.ts';
@@ -37,5 +37,5 @@ export async function pickConnection(
 function connectionIdOf(rowId: string): string {
   return rowId.startsWith('connection:')
     ? rowId.slice('connection:'.length)
-    : (parseConsoleId(rowId)?.connectionId ?? rowId);
+    : (parseFleetId(rowId)?.connectionId ?? rowId);
 }

@@ -45,7 +45,7 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
       connectionSetupMessages.testTimedOutNextStep(),
     ];
   const explain = (error: Parameters<typeof explainFleetError>[0], clusterName?: string): string => {
-    const { who, what, why, next } = explainFleetError(error, { connectionName: setting.name, clusterName });
+    const { source: who, summary: what, cause: why, nextStep: next } = explainFleetError(error, { connectionName: setting.name, clusterName });
     return [`${who}: ${what}`, why, next].filter((part) => part !== null && part !== '').join(' ');
   };
   if (result.state === 'failed') return [explain(result.error)];

@@ -1,5 +1,5 @@
-import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
-import { errorSentence } from '../../../domain/text/errorText.ts';
+import { parseFleetId } from '../../../domain/model/fleetIds.ts';
+import { formatFleetError } from '../../../domain/text/errorText.ts';
 import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { guestLabel } from '../../../ui/changes/guestLabel.ts';
@@ -17,7 +17,7 @@ import { approvalCommandMessages } from './approvalCommandMessages.ts';
 export async function requestRollback(views: WriteViews, pages: ConsolePages, guestId: string): Promise<void> {
   const { model, registry } = views.services;
   const guest = model.guest(guestId);
-  const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
+  const active = registry.active.get(parseFleetId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
     throw new OperatorError(extensionMessages.guestConnectionDisabled());
   const { intent, setting, connection } = active;
@@ -33,7 +33,7 @@ export async function requestRollback(views: WriteViews, pages: ConsolePages, gu
     throw new OperatorError(
       snapshotsError === null
         ? approvalCommandMessages.snapshotsNotReported({ guest: label })
-        : errorSentence(snapshotsError, { connectionName: setting.name }),
+        : formatFleetError(snapshotsError, { connectionName: setting.name }),
     );
   if (snapshots.length === 0) throw new OperatorError(approvalCommandMessages.noSnapshots({ guest: label }));
   const chosen = await chooseOne(snapshotChoices(snapshots, serverTimeMs), {

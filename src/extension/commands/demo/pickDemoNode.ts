@@ -1,6 +1,6 @@
 import { compareNatural } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
-import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
+import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';
@@ -50,7 +50,7 @@ export function nodePath({ cluster, name }: DemoNode, action: string): string {
 }
 
 function nodeOfRow(rowId: string | null, nodes: readonly DemoNode[]): DemoNode | undefined {
-  const parsed = rowId === null ? null : parseConsoleId(rowId);
+  const parsed = rowId === null ? null : parseFleetId(rowId);
   if (parsed === null || parsed === undefined) return undefined;
   return nodes.find(
     (node) =>

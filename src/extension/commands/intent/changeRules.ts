@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
-import { nameOf } from '../../../domain/text/actorName.ts';
+import { actorName } from '../../../domain/text/actorName.ts';
 import {
   approvalRuleRows,
   type RuleRow,
@@ -31,7 +31,7 @@ export async function changeRules(views: WriteViews): Promise<void> {
   const [me, settings] = await callServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
   // The server enforces this too. Checking first saves the user from typing a pointless confirmation.
   if (!me.permissions.includes('admin'))
-    throw new OperatorError(intentCommandMessages.rulesRequireAdmin({ actor: nameOf(me.actor), name }));
+    throw new OperatorError(intentCommandMessages.rulesRequireAdmin({ actor: actorName(me.actor), name }));
   const row = await chooseOne(approvalRuleRows(settings), {
     title: intentCommandMessages.rulesTitle({ name }),
     placeHolder: intentCommandMessages.selectRule(),

@@ -109,7 +109,7 @@ async function operateCluster(
     connection,
     cluster,
     steps,
-    doing: operationLabels[verb].doing,
+    doing: operationLabels[verb].progressTitle,
     whom:
       guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
     isCancellable: guests.length > 1 || operationLabels[verb].isCancellable === true,

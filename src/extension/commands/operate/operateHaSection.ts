@@ -256,7 +256,7 @@ async function sendSection(
   { name, options, change }: Section,
 ): Promise<void> {
   const { model } = views.services;
-  const { title, doing } = operationLabels[verb];
+  const { title, progressTitle: doing } = operationLabels[verb];
   const access = await accessCluster(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;

@@ -36,7 +36,7 @@ export async function chooseCluster(
 
 /** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
 export async function operateHaStack(views: WriteViews, verb: HaStackOperation, argument: unknown): Promise<void> {
-  const { title, doing } = operationLabels[verb];
+  const { title, progressTitle: doing } = operationLabels[verb];
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, title);
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);

@@ -59,7 +59,7 @@ export async function operateNode(
   argument: unknown,
   all: unknown,
 ): Promise<void> {
-  const { title, doing, stops } = operationLabels[verb];
+  const { title, progressTitle: doing, warning: stops } = operationLabels[verb];
   const { model } = views.services;
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);

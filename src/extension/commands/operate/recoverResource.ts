@@ -4,7 +4,7 @@ import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { taskAt } from '../../../domain/model/taskAddress.ts';
+import { taskAddressOf } from '../../../domain/model/taskAddress.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
@@ -71,7 +71,7 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
     ...(task === null ? [] : [openLog]),
   );
   if (choice === openLog && task !== null)
-    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAt(clusterId, task.upid));
+    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAddressOf(clusterId, task.upid));
   if (choice !== recover || !(await mayStop(views, clusterId, found))) return;
   // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
   const left = found.filter(({ guest }) => inError(model, model.guestId(clusterId, guest.vmid)) !== null);

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
 import type { Guest } from '../../../contract/model/guest.ts';
-import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
+import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { sideName } from '../../../ui/guest/snapshotComparison.ts';
@@ -34,7 +34,7 @@ export async function compareSnapshots(
   snapshotName: string | undefined,
 ): Promise<void> {
   const guest = model.guest(guestId);
-  const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
+  const active = registry.active.get(parseFleetId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
     throw new OperatorError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;

@@ -3,7 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
-import { errorSentence } from '../../../domain/text/errorText.ts';
+import { formatFleetError } from '../../../domain/text/errorText.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import { chosenConnections } from '../../../ui/timeline/feedSources.ts';
 import { rangeMs, type TimelineChoice, timelineChoiceSchema } from '../../../ui/timeline/timelineChoice.ts';
@@ -68,6 +68,6 @@ async function readOrExplain(connectionName: string, read: () => Promise<string>
   try {
     return await read();
   } catch (error) {
-    throw new OperatorError(errorSentence(toFleetError(error), { connectionName }));
+    throw new OperatorError(formatFleetError(toFleetError(error), { connectionName }));
   }
 }

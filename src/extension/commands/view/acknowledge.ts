@@ -2,7 +2,7 @@ import { systemClock } from '../../../base/clock.ts';
 import { isNotOffered } from '../../../client/contractCalls.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
-import { nameOf } from '../../../domain/text/actorName.ts';
+import { actorName } from '../../../domain/text/actorName.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
@@ -28,7 +28,7 @@ export async function acknowledgeAlarm(
   }
   if (await isShared(services, alarm)) return;
   const me = (await write.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
-  alarms.acknowledgements.add([alarm], me === null ? 'you' : nameOf(me.actor), systemClock.now());
+  alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), systemClock.now());
 }
 
 /** Stores the acknowledgment on the aggregator. Returns `false` if that is unsupported or fails. */

@@ -17,9 +17,9 @@ export async function refreshAll(services: Services): Promise<void> {
         } catch (error) {
           const text = explainFleetError(toFleetError(error), { connectionName: entry.name });
           return editorCommandMessages.refreshFailed({
-            name: text.who,
-            reason: text.what,
-            nextStep: text.next,
+            name: text.source,
+            reason: text.summary,
+            nextStep: text.nextStep,
           });
         }
       }),

@@ -10,7 +10,7 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
@@ -150,7 +150,7 @@ describe("a cluster's timeline", () => {
   });
 
   it('records nodes that go offline, are fenced, return and enter maintenance', async () => {
-    const lost = buildLostNode('pve3', 0);
+    const lost = buildOfflineNode('pve3', 0);
     assert.deepEqual(
       await eventsAfter(
         withPve3(lost),
@@ -277,14 +277,14 @@ describe("a cluster's timeline", () => {
 
   it('records the interval in which a change happened', async () => {
     const beforeMs = fleet.clock.now();
-    await fleet.see(withPve3(buildLostNode('pve3', 0)));
+    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
     const event = (await fleet.events()).at(-1);
     assert.deepEqual([event?.afterMs, event?.atMs], [beforeMs, beforeMs + roundMs]);
   });
 
   describe('when a node goes offline', () => {
     const snapshot = (isLost: boolean, status: string, node = 'pve3'): FleetRecords => ({
-      ...withPve3(isLost ? buildLostNode('pve3', 0) : {}),
+      ...withPve3(isLost ? buildOfflineNode('pve3', 0) : {}),
       guests: [
         buildGuest(101),
         buildGuest(102, { node: 'pve2' }),
@@ -369,7 +369,7 @@ describe("a cluster's timeline", () => {
       const seenMs = fleet.clock.now();
       await fleet.fail();
       await fleet.fail();
-      await fleet.see(withPve3(buildLostNode('pve3', 0)));
+      await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
       const event = (await fleet.events()).find(({ kind }) => kind === 'node');
       assert.deepEqual([event?.afterMs, event?.atMs], [seenMs, fleet.clock.now()]);
     });
@@ -456,7 +456,7 @@ describe("a cluster's timeline", () => {
             master: buildMaster({ state: 'silent' }),
           }),
         ],
-        nodes: [buildNode('pve1'), buildLostNode('pve2', 0), buildLostNode('pve3', 0, { haState: 'fence' })],
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', 0), buildOfflineNode('pve3', 0, { haState: 'fence' })],
         resources: [buildResource(101, { state: 'stopped' })],
       });
       const reported = await eventsAfter(minority);
@@ -465,7 +465,7 @@ describe("a cluster's timeline", () => {
         'node node:pve3 online@pve3>unseen@pve3',
         'quorum quorum quorate>notQuorate',
       ]);
-      await fleet.see(fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2'), buildLostNode('pve3', 0)] }));
+      await fleet.see(fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2'), buildOfflineNode('pve3', 0)] }));
       assert.deepEqual((await fleet.reported()).slice(-3).sort(), [
         'node node:pve2 unseen@pve2>online@pve2',
         'node node:pve3 unseen@pve3>offline@pve3',
@@ -480,12 +480,12 @@ describe('the timeline across a restart', () => {
     const store = memoryHistory(1_000);
     const first = new RecordedFleet(store);
     await first.see(fleetWith());
-    await first.see(withPve3(buildLostNode('pve3', 0)));
+    await first.see(withPve3(buildOfflineNode('pve3', 0)));
     await first.recorder.dispose();
     const reported = await first.reported();
 
     const second = new RecordedFleet(store, first.clock);
-    await second.see(withPve3(buildLostNode('pve3', 0)));
+    await second.see(withPve3(buildOfflineNode('pve3', 0)));
     assert.deepEqual(await second.reported(), reported);
     await second.see(fleetWith());
     assert.deepEqual((await second.reported()).slice(reported.length), [
@@ -494,7 +494,7 @@ describe('the timeline across a restart', () => {
     await second.recorder.dispose();
 
     const third = new RecordedFleet(store, first.clock);
-    await third.see(withPve3(buildLostNode('pve3', 0)), 120_000);
+    await third.see(withPve3(buildOfflineNode('pve3', 0)), 120_000);
     assert.deepEqual((await third.reported()).slice(-3).sort(), [
       'node node:pve3 online@pve3>offline@pve3',
       'reading reading paused>read',
@@ -509,10 +509,10 @@ describe('the timeline of two aggregators with one store', () => {
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
     for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
-    for (const fleet of [one, two]) await fleet.see(withPve3(buildLostNode('pve3', 0)), 1_000);
+    for (const fleet of [one, two]) await fleet.see(withPve3(buildOfflineNode('pve3', 0)), 1_000);
     // The second aggregator misses the period in which the node was online.
     await one.see(fleetWith(), 1_000);
-    await one.see(withPve3(buildLostNode('pve3', 0)), 1_000);
+    await one.see(withPve3(buildOfflineNode('pve3', 0)), 1_000);
     for (const fleet of [two, one]) await fleet.see(withPve3({}), 1_000);
     assert.deepEqual(await one.reported(), [
       'node node:pve3 online@pve3>offline@pve3',
@@ -546,7 +546,7 @@ describe('a temporarily failing store', () => {
     const fleet = new RecordedFleet(failing);
     await fleet.see(fleetWith());
     isDown = true;
-    await fleet.see(withPve3(buildLostNode('pve3', 0)));
+    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
     await fleet.see(withPve3({}));
     assert.deepEqual(await fleet.reported(), []);
     isDown = false;
@@ -581,7 +581,7 @@ describe('tasks in the timeline', () => {
     const fleet = new RecordedFleet();
     fleet.tasks = { state: 'failed', error: buildError({ code: 'forbidden' }) };
     await fleet.see(fleetWith());
-    await fleet.see(withPve3(buildLostNode('pve3', 0)));
+    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
     assert.deepEqual(await fleet.reported(), ['node node:pve3 online@pve3>offline@pve3']);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
-import { assertGrowsWithSize } from '../../../support/growth.ts';
+import { assertLinearTime } from '../../../support/growth.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { startTestServer } from './harness.ts';
 
@@ -47,7 +47,7 @@ describe('untrusted JSON', () => {
       commas: (size) => `[${','.repeat(size)}`,
     };
     for (const [what, make] of Object.entries(texts))
-      assertGrowsWithSize(what, (size) => {
+      assertLinearTime(what, (size) => {
         try {
           readJson(make(size));
         } catch {

@@ -4,13 +4,13 @@ import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgeme
 import {
   buildFencing,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   buildRule,
   buildStorage,
 } from '../../../support/fleetBuilders.ts';
-import { openAlarms } from './support.ts';
+import { openAlarmFixture } from './support.ts';
 
 const backup = {
   upid: 'U',
@@ -25,16 +25,16 @@ const backup = {
 
 describe('alarm registry', () => {
   it('sorts current failures before risks', async () => {
-    const bench = await openAlarms();
-    const sinceMs = bench.clock.now();
-    await bench.change(
+    const fixture = await openAlarmFixture();
+    const sinceMs = fixture.clock.now();
+    await fixture.change(
       {
         fencing: buildFencing({ state: 'disarmed', sinceMs }),
         failedBackups: [backup],
         certificateEndMs: sinceMs + 86_400_000,
       },
       {
-        nodes: [buildLostNode('pve3', sinceMs)],
+        nodes: [buildOfflineNode('pve3', sinceMs)],
         storages: [buildStorage('ceph', { node: null, usedRatio: 0.97 })],
         resources: [buildResource(101, { state: 'error' })],
         guests: [buildGuest(104, { node: 'pve2', status: 'io-error' })],
@@ -42,7 +42,7 @@ describe('alarm registry', () => {
       },
     );
     assert.deepEqual(
-      bench.alarms().map(({ kind }) => kind),
+      fixture.alarms().map(({ kind }) => kind),
       [
         'nodeLost',
         'resourceError',
@@ -54,14 +54,14 @@ describe('alarm registry', () => {
         'ruleBroken',
       ],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('keeps the ids that stored acknowledgements refer to', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const guest = (vmid: number, status: string) => buildGuest(vmid, { status, haManaged: 'notManaged' });
-    await bench.change(
-      { unaskedStops: [{ vmid: 201, sinceMs: bench.clock.now() }], missedStarts: [202] },
+    await fixture.change(
+      { unaskedStops: [{ vmid: 201, sinceMs: fixture.clock.now() }], missedStarts: [202] },
       {
         resources: [
           buildResource(101, { state: 'error' }),
@@ -79,7 +79,7 @@ describe('alarm registry', () => {
       },
     );
     assert.deepEqual(
-      bench
+      fixture
         .alarms()
         .map((alarm) => toSharedAlarm(alarm).alarm)
         .sort(),
@@ -94,7 +94,7 @@ describe('alarm registry', () => {
         'resourceStuck cluster:prod without a node',
       ],
     );
-    bench.close();
+    fixture.close();
   });
 });
 
@@ -102,70 +102,70 @@ describe('an acknowledgement', () => {
   const twoVotes = { quorum: { votes: 2, margin: 0 } } as const;
 
   async function lose() {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const saved: (readonly StoredAcknowledgement[])[] = [];
-    const { acknowledgements } = bench.model.alarms;
-    acknowledgements.onDidKeep((list) => saved.push(list));
-    const lost = () => ({ nodes: [buildLostNode('pve3', bench.clock.now())] });
-    await bench.change(twoVotes, lost());
-    acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
-    const by = () => bench.alarms().find(({ kind }) => kind === 'nodeLost')?.acknowledged?.by ?? null;
-    return { ...bench, kept: saved, lost, by };
+    const { acknowledgements } = fixture.model.alarms;
+    acknowledgements.onDidRequestSave((list) => saved.push(list));
+    const lost = () => ({ nodes: [buildOfflineNode('pve3', fixture.clock.now())] });
+    await fixture.change(twoVotes, lost());
+    acknowledgements.add(fixture.alarms(), 'mira', fixture.clock.now());
+    const by = () => fixture.alarms().find(({ kind }) => kind === 'nodeLost')?.acknowledged?.by ?? null;
+    return { ...fixture, kept: saved, lost, by };
   }
 
   it('keeps the alarm listed and records the user', async () => {
-    const bench = await lose();
-    assert.equal(bench.by(), 'mira');
-    assert.deepEqual([bench.kinds()[0], bench.alarms()[0]?.subject], ['nodeLost', 'pve3']);
-    bench.close();
+    const fixture = await lose();
+    assert.equal(fixture.by(), 'mira');
+    assert.deepEqual([fixture.kinds()[0], fixture.alarms()[0]?.subject], ['nodeLost', 'pve3']);
+    fixture.close();
   });
 
   it('ends with the alarm, so the next outage of the node is unacknowledged', async () => {
-    const bench = await lose();
-    await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.headlines(), []);
-    assert.deepEqual(bench.kept.at(-1), []);
-    await bench.change(twoVotes, bench.lost());
-    assert.equal(bench.by(), null);
-    bench.close();
+    const fixture = await lose();
+    await fixture.change({}, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(fixture.headlines(), []);
+    assert.deepEqual(fixture.kept.at(-1), []);
+    await fixture.change(twoVotes, fixture.lost());
+    assert.equal(fixture.by(), null);
+    fixture.close();
   });
 
   it('is restored after a restart, except for invalid entries and outages that started later', async () => {
     const before = await lose();
     const [saved] = before.kept;
     before.close();
-    const again = await openAlarms();
+    const again = await openAlarmFixture();
     const { acknowledgements } = again.model.alarms;
     acknowledgements.restore('nonsense', again.clock.now());
     acknowledgements.restore([null, { alarmId: 1 }, ...(saved ?? [])], again.clock.now());
     const lostMs = again.clock.now();
     await again.clock.advance(5_000);
-    await again.change(twoVotes, { nodes: [buildLostNode('pve3', lostMs)] });
+    await again.change(twoVotes, { nodes: [buildOfflineNode('pve3', lostMs)] });
     assert.equal(again.alarms()[0]?.acknowledged?.by, 'mira');
-    await again.change(twoVotes, { nodes: [buildLostNode('pve3', again.clock.now())] });
+    await again.change(twoVotes, { nodes: [buildOfflineNode('pve3', again.clock.now())] });
     assert.equal(again.alarms()[0]?.acknowledged, null);
     again.close();
   });
 
   it('from another user of the server applies until more guests are affected or the alarm ends', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const ended: unknown[] = [];
-    bench.model.alarms.acknowledgements.onDidEnd((one) => ended.push(one));
-    const lost = { nodes: [buildLostNode('pve3', bench.clock.now())] };
-    await bench.change(twoVotes, lost);
-    const [alarm] = bench.alarms();
+    fixture.model.alarms.acknowledgements.onDidEnd((item) => ended.push(item));
+    const lost = { nodes: [buildOfflineNode('pve3', fixture.clock.now())] };
+    await fixture.change(twoVotes, lost);
+    const [alarm] = fixture.alarms();
     assert.ok(alarm);
-    const shared = { ...toSharedAlarm(alarm), by: 'tom', atMs: bench.clock.now() };
+    const shared = { ...toSharedAlarm(alarm), by: 'tom', atMs: fixture.clock.now() };
     assert.equal(shared.alarm, 'nodeLost node:prod/pve3');
-    await bench.change({ ...twoVotes, acknowledgements: [shared] }, lost);
-    assert.equal(bench.alarms()[0]?.acknowledged?.by, 'tom');
+    await fixture.change({ ...twoVotes, acknowledgements: [shared] }, lost);
+    assert.equal(fixture.alarms()[0]?.acknowledged?.by, 'tom');
     const fewer = { ...shared, guests: shared.guests.slice(1) };
-    await bench.change({ ...twoVotes, acknowledgements: [fewer] }, lost);
-    assert.equal(bench.alarms()[0]?.acknowledged, null);
+    await fixture.change({ ...twoVotes, acknowledgements: [fewer] }, lost);
+    assert.equal(fixture.alarms()[0]?.acknowledged, null);
     assert.deepEqual(ended, []);
-    await bench.change({ acknowledgements: [shared] }, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.headlines(), []);
+    await fixture.change({ acknowledgements: [shared] }, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(fixture.headlines(), []);
     assert.deepEqual(ended, [{ connectionId: 'c0', cluster: 'prod', alarm: shared.alarm, atMs: shared.atMs }]);
-    bench.close();
+    fixture.close();
   });
 });

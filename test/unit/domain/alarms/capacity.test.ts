@@ -8,7 +8,7 @@ import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildNode, buildStorage, buildLocalResources } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline } from '../expectedText.ts';
-import { openAlarms } from './support.ts';
+import { openAlarmFixture } from './support.ts';
 
 const onLocal = buildLocalResources({ storages: [{ name: 'local-zfs', shared: false, use: 'disk' }] });
 
@@ -22,33 +22,33 @@ const localZfs = labelMessages.localStorage({ storage: 'local-zfs', node: 'pve3'
 
 describe('capacity alarms', () => {
   it('count the guests on a full storage and list a shared storage once', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const storages = [
       buildStorage('ceph', { node: null, usedRatio: 0.91 }),
       buildStorage('local-zfs', { usedRatio: 0.4 }),
       buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.99 }),
     ];
     const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', ties: onLocal }));
-    await bench.change({}, { storages, guests });
-    assert.deepEqual(bench.headlines(), [
+    await fixture.change({}, { storages, guests });
+    assert.deepEqual(fixture.headlines(), [
       fullStorage(localZfs, '99%', capacityAlarmMessages.guestsAboutToStop({ count: 2 })),
       fullStorage('ceph', '91%', capacityAlarmMessages.writesAtRisk()),
     ]);
     assert.deepEqual(
-      bench.alarms().map(({ tone }) => tone),
+      fixture.alarms().map(({ tone }) => tone),
       ['fail', 'warn'],
     );
     assert.deepEqual(
-      bench.alarms().map(({ actions }) => actions.map(({ label }) => label)),
+      fixture.alarms().map(({ actions }) => actions.map(({ label }) => label)),
       [[alarmMessages.moveDisk(), alarmMessages.openStorage()], [alarmMessages.openStorage()]],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('count running guests whose disks are not known yet as possibly affected', async () => {
-    const bench = await openAlarms();
-    const guest = (vmid: number, over: object) => buildGuest(vmid, { node: 'pve3', ties: onLocal, ...over });
-    await bench.change(
+    const fixture = await openAlarmFixture();
+    const guest = (vmid: number, overrides: object) => buildGuest(vmid, { node: 'pve3', ties: onLocal, ...overrides });
+    await fixture.change(
       {},
       {
         storages: [buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.91 })],
@@ -56,27 +56,27 @@ describe('capacity alarms', () => {
       },
     );
     assert.equal(
-      bench.headlines()[0],
+      fixture.headlines()[0],
       fullStorage(localZfs, '91%', capacityAlarmMessages.maxGuestsAtRisk({ count: 2 })),
     );
     assert.match(
-      bench.alarms()[0]?.meaning ?? '',
+      fixture.alarms()[0]?.explanation ?? '',
       inOrder(
         capacityAlarmMessages.guestsWithDisks({ count: 1 }),
         capacityAlarmMessages.morePossibleGuests({ count: 1 }),
       ),
     );
-    await bench.change({}, { guests: [guest(105, {})] });
-    assert.equal(bench.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
-    await bench.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
-    assert.equal(bench.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
-    bench.close();
+    await fixture.change({}, { guests: [guest(105, {})] });
+    assert.equal(fixture.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
+    await fixture.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
+    assert.equal(fixture.headlines()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
+    fixture.close();
   });
 
   it('list the storages of a guest with an I/O error, most severe first', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
-    await bench.change(
+    await fixture.change(
       {},
       {
         storages: [
@@ -89,33 +89,33 @@ describe('capacity alarms', () => {
     );
     const storages = `${localZfs} (${storageStateMessages.full({ percent: '100%' })}), ceph (${storageStateMessages.used({ percent: '40%' })})`;
     assert.match(
-      bench.alarms()[0]?.meaning ?? '',
+      fixture.alarms()[0]?.explanation ?? '',
       messagePattern(guestAlarmMessages.ioErrorStorages, { storages }),
     );
-    bench.close();
+    fixture.close();
   });
 
   it('ignore a storage whose usage is not reported', async () => {
-    const bench = await openAlarms();
-    await bench.change({}, { storages: [buildStorage('nas', { node: null, usedRatio: null })] });
-    assert.deepEqual(bench.headlines(), []);
-    bench.close();
+    const fixture = await openAlarmFixture();
+    await fixture.change({}, { storages: [buildStorage('nas', { node: null, usedRatio: null })] });
+    assert.deepEqual(fixture.headlines(), []);
+    fixture.close();
   });
 
   it('report an unreachable storage only after its node has had time to check it', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const nas = buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] });
-    const node = (name: string, over: object) => buildNode(name, over);
-    await bench.change(
+    const node = (name: string, overrides: object) => buildNode(name, overrides);
+    await fixture.change(
       {},
       { storages: [nas], nodes: [node('pve2', { uptimeS: 60 }), node('pve3', { status: 'unknown' })] },
     );
-    assert.doesNotMatch(bench.headlines().join(), /nas/);
-    await bench.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
-    await bench.clock.advance(5_000);
-    const alarm = bench.alarms().find(({ about }) => about.endsWith('/nas'));
+    assert.doesNotMatch(fixture.headlines().join(), /nas/);
+    await fixture.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
+    await fixture.clock.advance(5_000);
+    const alarm = fixture.alarms().find(({ recordId: about }) => about.endsWith('/nas'));
     assert.deepEqual(
-      [alarm?.kind, alarm?.code, alarm?.params, alarm?.costMessage?.code],
+      [alarm?.kind, alarm?.code, alarm?.params, alarm?.impactMessage?.code],
       [
         'storageAway',
         capacityAlarmMessages.storageUnavailableOn.code,
@@ -123,43 +123,43 @@ describe('capacity alarms', () => {
         capacityAlarmMessages.writesAtRisk.code,
       ],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('report a node that stays out of memory, but not a brief peak', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const full = buildNode('pve2', { memoryBytes: 97 * 2 ** 30 });
     const pass = async (node: typeof full, minutes: number) => {
       for (let at = 0; at < minutes * 6; at += 1) {
-        await bench.change({}, { nodes: [node] });
-        await bench.clock.advance(9_000);
+        await fixture.change({}, { nodes: [node] });
+        await fixture.clock.advance(9_000);
       }
     };
     const assertOutOfMemoryForTwoMinutes = () => {
-      const [alarm] = bench.alarms();
+      const [alarm] = fixture.alarms();
       assert.deepEqual(
-        [alarm?.subject, alarm?.code, alarm?.cost],
+        [alarm?.subject, alarm?.code, alarm?.impact],
         ['pve2', capacityAlarmMessages.outOfMemory.code, alarmMessages.guestsAffected({ count: 1 })],
       );
-      assert.equal(Math.floor((bench.clock.now() - (alarm?.sinceMs ?? 0)) / 60_000), 2);
+      assert.equal(Math.floor((fixture.clock.now() - (alarm?.sinceMs ?? 0)) / 60_000), 2);
     };
     await pass(full, 1);
     await pass(buildNode('pve2'), 1);
     await pass(full, 1);
-    assert.ok(!bench.kinds().includes('nodeExhausted'));
-    await bench.change(
+    assert.ok(!fixture.kinds().includes('nodeExhausted'));
+    await fixture.change(
       {},
       { guests: [buildGuest(300, { node: 'pve2', status: 'stopped', haManaged: 'notManaged' })] },
     );
     await pass(full, 2);
     assertOutOfMemoryForTwoMinutes();
     assert.deepEqual(
-      bench.alarms()[0]?.guests.map(({ label }) => label),
+      fixture.alarms()[0]?.guests.map(({ label }) => label),
       ['104 web-2'],
     );
-    bench.clock.set(-3_600_000);
+    fixture.clock.set(-3_600_000);
     await pass(full, 3);
     assertOutOfMemoryForTwoMinutes();
-    bench.close();
+    fixture.close();
   });
 });

@@ -5,22 +5,22 @@ import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
 import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildOfflineNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { offlineHeadline } from '../expectedText.ts';
-import { openAlarms } from './support.ts';
+import { openAlarmFixture } from './support.ts';
 
 describe('alarms in the Problems panel', () => {
   it("appear on their cluster's line with a matching severity", async () => {
-    const bench = await openAlarms();
-    await bench.change(
+    const fixture = await openAlarmFixture();
+    await fixture.change(
       { quorum: { votes: 2, margin: 0 } },
-      { nodes: [buildLostNode('pve3', bench.clock.now())], guests: [buildGuest(104, { status: 'paused' })] },
+      { nodes: [buildOfflineNode('pve3', fixture.clock.now())], guests: [buildGuest(104, { status: 'paused' })] },
     );
-    const records = clusterSnapshotOf(bench.model, bench.clusterId);
+    const records = clusterSnapshotOf(fixture.model, fixture.clusterId);
     assert.ok(records !== null);
     const document = haDocument(records, 'prod');
-    const problems = alarmProblems(bench.alarms(), document);
+    const problems = alarmProblems(fixture.alarms(), document);
     assert.deepEqual(
       problems.map(({ code, severity }) => [code, severity]),
       [
@@ -39,10 +39,10 @@ describe('alarms in the Problems panel', () => {
     const line = document.lineAt(problems[0]?.range.line ?? -1);
     assert.notEqual(line, '');
     const plain = alarmProblems(
-      bench.alarms().map((alarm) => ({ ...alarm, nextStep: '' })),
+      fixture.alarms().map((alarm) => ({ ...alarm, nextStep: '' })),
       document,
     );
     for (const { message } of plain) assert.doesNotMatch(message, messagePattern(commonMessages.nextStep));
-    bench.close();
+    fixture.close();
   });
 });

@@ -6,7 +6,7 @@ import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connect
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { alarmBrief } from '../../../../src/domain/notifications/alarmBrief.ts';
+import { alarmSummary } from '../../../../src/domain/notifications/alarmBrief.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
@@ -18,23 +18,23 @@ import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   buildStorage,
   buildLocalResources,
-  buildView,
+  buildQuorumView,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline, offlineHeadline } from '../expectedText.ts';
-import { openAlarms } from './support.ts';
+import { openAlarmFixture } from './support.ts';
 
 describe('alarms in the side bar', () => {
-  let bench: Awaited<ReturnType<typeof openAlarms>>;
+  let fixture: Awaited<ReturnType<typeof openAlarmFixture>>;
   beforeEach(async () => {
-    bench = await openAlarms();
+    fixture = await openAlarmFixture();
   });
-  afterEach(() => bench.close());
+  afterEach(() => fixture.close());
   const full = buildStorage('ceph', { node: null, usedRatio: 1 });
   const ceph = capacityAlarmMessages.storage({ storage: 'ceph' });
   const summaryOf = (subject: string, explanation: RegExp) =>
@@ -42,12 +42,12 @@ describe('alarms in the side bar', () => {
   const restarts = (count: number) => messagePattern(recoveryMessages.willRestartAt, { count });
   const unmanagedStaysDown = recoveryMessages.unmanaged({ count: 1, names: 'ci-runner' });
   const resetsOneGuest = (nodes: string) => quorumAlarmMessages.watchdogReset({ nodes, count: 1 });
-  const lost = (...names: string[]) => names.map((name) => buildLostNode(name, bench.clock.now()));
+  const lost = (...names: string[]) => names.map((name) => buildOfflineNode(name, fixture.clock.now()));
 
   it('explain the most severe alarm and list the others in a text that does not tick', async () => {
-    assert.equal(alarmBrief(bench.model), '');
-    await bench.change({}, { nodes: lost('pve3'), storages: [full] });
-    const brief = alarmBrief(bench.model);
+    assert.equal(alarmSummary(fixture.model), '');
+    await fixture.change({}, { nodes: lost('pve3'), storages: [full] });
+    const brief = alarmSummary(fixture.model);
     assert.match(
       brief,
       inOrder(
@@ -60,28 +60,28 @@ describe('alarms in the side bar', () => {
           alarms: headline(
             ceph,
             capacityAlarmMessages.storageFull({ percent: '100%' }),
-            bench.alarms()[1]?.cost,
+            fixture.alarms()[1]?.impact,
           ),
         }),
       ),
     );
-    await bench.change({});
-    assert.equal(alarmBrief(bench.model), brief);
-    await bench.change({}, { nodes: [buildNode('pve3')] }, [full.id]);
-    assert.equal(alarmBrief(bench.model), '');
+    await fixture.change({});
+    assert.equal(alarmSummary(fixture.model), brief);
+    await fixture.change({}, { nodes: [buildNode('pve3')] }, [full.id]);
+    assert.equal(alarmSummary(fixture.model), '');
   });
 
   it('account for every guest that is down, including one whose requested state is stopped', async () => {
-    await bench.change(
+    await fixture.change(
       {},
       {
         nodes: lost('pve3'),
         resources: [buildResource(103, { node: 'pve3', state: 'stopped', requestState: 'stopped' })],
       },
     );
-    assert.equal(bench.alarms()[0]?.cost, alarmMessages.guestsDown({ count: 3 }));
+    assert.equal(fixture.alarms()[0]?.impact, alarmMessages.guestsDown({ count: 3 }));
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       inOrder(
         restarts(1),
         recoveryMessages.notStartedByHa({
@@ -94,36 +94,36 @@ describe('alarms in the side bar', () => {
 
   it('warn that a full storage may prevent the restart', async () => {
     const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
-    await bench.change(
+    await fixture.change(
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       inOrder(restarts(1), recoveryMessages.storageMayPrevent({ storages: 'ceph' })),
     );
   });
 
   it('stay hidden once acknowledged, until a storage warning becomes critical', async () => {
-    await bench.change({}, { storages: [{ ...full, usedRatio: 0.9 }] });
-    bench.model.alarms.acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
-    await bench.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
-    assert.equal(alarmBrief(bench.model), '');
-    await bench.change({}, { storages: [full] });
+    await fixture.change({}, { storages: [{ ...full, usedRatio: 0.9 }] });
+    fixture.model.alarms.acknowledgements.add(fixture.alarms(), 'mira', fixture.clock.now());
+    await fixture.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
+    assert.equal(alarmSummary(fixture.model), '');
+    await fixture.change({}, { storages: [full] });
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       summaryOf(ceph, messagePattern(storageStateMessages.fullDisksExplanation)),
     );
   });
 
   it('say after a loss of quorum which guests may be down and which will stop', async () => {
-    await bench.change(
+    await fixture.change(
       { quorum: { state: 'notQuorate', votes: 1, margin: -1 } },
       { nodes: lost('pve2', 'pve3') },
     );
-    const [alarm] = bench.alarms();
+    const [alarm] = fixture.alarms();
     assert.deepEqual(
-      [alarm?.code, alarm?.params.votes, alarm?.cost],
+      [alarm?.code, alarm?.params.votes, alarm?.impact],
       [
         quorumAlarmMessages.noQuorumWithVotes.code,
         quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
@@ -131,14 +131,14 @@ describe('alarms in the side bar', () => {
       ],
     );
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       inOrder(
         quorumAlarmMessages.unreachableNodes({ nodes: 'pve2, pve3', count: 2 }),
         quorumAlarmMessages.unreachableGuests({ count: 4 }),
         resetsOneGuest('pve1'),
       ),
     );
-    const tree = createFleetTree(bench.model, bench.clock);
+    const tree = createFleetTree(fixture.model, fixture.clock);
     const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
     assert.deepEqual(
       nodes.map((row) => `${row?.badgeLetter} ${row?.description.split(' · ')[0]}`),
@@ -155,29 +155,29 @@ describe('alarms in the side bar', () => {
   });
 
   it('say during a partition which guests will be recovered, including those of nodes without an address', async () => {
-    const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
-    await bench.change(
+    const view = (node: string, quorate: boolean) => buildQuorumView(node, quorate, fixture.clock.now());
+    await fixture.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
       { nodes: lost('pve2', 'pve3') },
     );
     assert.deepEqual(
-      [bench.kinds()[0], bench.alarms()[0]?.cost],
+      [fixture.kinds()[0], fixture.alarms()[0]?.impact],
       ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
     );
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }),
     );
-    assert.match(alarmBrief(bench.model), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
+    assert.match(alarmSummary(fixture.model), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
   });
 
   it('show no banner for a node behind a partition until the partition is acknowledged', async () => {
-    const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
-    await bench.change(
+    const view = (node: string, quorate: boolean) => buildQuorumView(node, quorate, fixture.clock.now());
+    await fixture.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
       { nodes: lost('pve2', 'pve3') },
     );
-    const { model } = bench;
+    const { model } = fixture;
     const lostOnPage = () =>
       ['pve1', 'pve2', 'pve3'].filter((node) =>
         alarmBanners(model, model.clusters()).some(({ what }) =>
@@ -185,49 +185,49 @@ describe('alarms in the side bar', () => {
         ),
       );
     assert.deepEqual(lostOnPage(), ['pve3']);
-    model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', bench.clock.now());
-    await bench.clock.advance(300);
+    model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', fixture.clock.now());
+    await fixture.clock.advance(300);
     assert.deepEqual(lostOnPage(), ['pve2', 'pve3']);
   });
 
   it('list the previous alarms of a cluster that has become unreachable', async () => {
-    await bench.change({}, { nodes: lost('pve3') });
-    assert.equal(bench.kinds()[0], 'nodeLost');
-    await bench.clock.advance(120_000);
+    await fixture.change({}, { nodes: lost('pve3') });
+    assert.equal(fixture.kinds()[0], 'nodeLost');
+    await fixture.clock.advance(120_000);
     const noData = [
       connectivityAlarmMessages.noDataExplanation(),
       messagePattern(connectivityAlarmMessages.dataFrom, { time: /[\d:]+/ }),
     ];
     assert.match(
-      alarmBrief(bench.model),
+      alarmSummary(fixture.model),
       summaryOf(
         'prod',
         inOrder(...noData, alarmMessages.previousAlarms({ alarms: offlineHeadline('pve3', 3) })),
       ),
     );
-    await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.deepEqual(bench.headlines(), []);
-    await bench.clock.advance(120_000);
-    assert.match(alarmBrief(bench.model), summaryOf('prod', inOrder(...noData)));
-    assert.doesNotMatch(alarmBrief(bench.model), messagePattern(alarmMessages.previousAlarms));
+    await fixture.change({}, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(fixture.headlines(), []);
+    await fixture.clock.advance(120_000);
+    assert.match(alarmSummary(fixture.model), summaryOf('prod', inOrder(...noData)));
+    assert.doesNotMatch(alarmSummary(fixture.model), messagePattern(alarmMessages.previousAlarms));
   });
 
   it('show the next step on the row of the leading alarm and the state on the other rows', async () => {
-    const tree = createFleetTree(bench.model, bench.clock);
+    const tree = createFleetTree(fixture.model, fixture.clock);
     const shown = () => tree.children('cat:c0.prod/attention').map((id) => tree.row(id)?.description);
-    await bench.change({}, { storages: [full] });
+    await fixture.change({}, { storages: [full] });
     assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
-    await bench.change({}, { nodes: lost('pve3') });
+    await fixture.change({}, { nodes: lost('pve3') });
     const fencing = countdownMessages.exact({ event: recoveryMessages.fencing(), duration: '59s' });
     assert.equal(shown()[0], `${fencing} · ${stateMessages.checkPowerAndNetwork()}`);
     assert.ok(shown()[1]?.startsWith(storageStateMessages.full({ percent: '100%' })), shown()[1]);
-    await bench.change({}, { nodes: [buildNode('pve3')] });
+    await fixture.change({}, { nodes: [buildNode('pve3')] });
     assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
     tree.dispose();
   });
 
   it('sort the rows that need attention by alarm, listing an HA guest once', async () => {
-    await bench.change(
+    await fixture.change(
       {},
       {
         storages: [full],
@@ -237,7 +237,7 @@ describe('alarms in the side bar', () => {
         ],
       },
     );
-    const tree = createFleetTree(bench.model, bench.clock);
+    const tree = createFleetTree(fixture.model, fixture.clock);
     assert.deepEqual(
       tree.children('cat:c0.prod/attention').map((id) => id.replace('attention:c0.prod/', '')),
       ['ha/vm:101', 'storage/ceph', 'guest/105'],

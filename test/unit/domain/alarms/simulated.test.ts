@@ -11,7 +11,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildQuorum,
   buildResource,
@@ -20,7 +20,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { headline, offlineHeadline } from '../expectedText.ts';
 
-const lost = { nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] };
+const lost = { nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] };
 const demoProd = `prod (${labelMessages.demoCluster()})`;
 
 function open(real: ConstructorParameters<typeof FakeConnection>[0]) {

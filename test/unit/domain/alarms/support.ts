@@ -12,7 +12,7 @@ import { only, openModel } from '../../ui/support.ts';
 
 /** Three nodes with a database, a license server and two web servers under HA, and one build machine without HA. */
 export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };
-const places = { 101: 'pve1', 102: 'pve3', 103: 'pve3', 104: 'pve2', 105: 'pve3' };
+const nodeByVmid = { 101: 'pve1', 102: 'pve3', 103: 'pve3', 104: 'pve2', 105: 'pve3' };
 
 export function fleet(): Partial<FleetRecords> {
   const vmids = [101, 102, 103, 104, 105] as const;
@@ -21,10 +21,10 @@ export function fleet(): Partial<FleetRecords> {
     nodes: ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name)),
     resources: vmids
       .filter((vmid) => vmid !== 105)
-      .map((vmid) => buildResource(vmid, { node: places[vmid], name: guestNames[vmid] })),
+      .map((vmid) => buildResource(vmid, { node: nodeByVmid[vmid], name: guestNames[vmid] })),
     guests: vmids.map((vmid) =>
       buildGuest(vmid, {
-        node: places[vmid],
+        node: nodeByVmid[vmid],
         name: guestNames[vmid],
         ...(vmid === 105 ? { haManaged: 'notManaged', haState: null } : {}),
       }),
@@ -33,30 +33,30 @@ export function fleet(): Partial<FleetRecords> {
 }
 
 /** Opens a healthy cluster with background predictions, for tests that change it and inspect its alarms. */
-export async function openAlarms(
+export async function openAlarmFixture(
   first: Partial<FleetRecords> = fleet(),
   kind: 'proxmox' | 'demo' = 'proxmox',
 ) {
-  const bench = openModel({ c0: first }, { kind });
-  const { clock, model } = bench;
-  const watch = new PredictionMonitor(model, clock);
+  const fixture = openModel({ c0: first }, { kind });
+  const { clock, model } = fixture;
+  const monitor = new PredictionMonitor(model, clock);
   await clock.advance(3_000);
   const clusterId = 'cluster:c0.prod';
   return {
-    ...bench,
+    ...fixture,
     clusterId,
     /** Changes the cluster and other records as of now, and waits for the predictions to update. */
     async change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []) {
       const nowMs = clock.now();
       const read = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
-      only(bench).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
+      only(fixture).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
       await clock.advance(1_000);
     },
-    alarms: () => model.alarms.of(clusterId),
-    kinds: () => model.alarms.of(clusterId).map(({ kind }) => kind),
-    headlines: () => model.alarms.of(clusterId).map((alarm) => alarmHeadline(alarm, clock.now())),
+    alarms: () => model.alarms.forCluster(clusterId),
+    kinds: () => model.alarms.forCluster(clusterId).map(({ kind }) => kind),
+    headlines: () => model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, clock.now())),
     close(): void {
-      watch.dispose();
+      monitor.dispose();
       model.dispose();
     },
   };

@@ -4,10 +4,10 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildOfflineNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { headline } from '../expectedText.ts';
-import { openAlarms } from './support.ts';
+import { openAlarmFixture } from './support.ts';
 
 const day = 86_400_000;
 const messages = upkeepAlarmMessages;
@@ -19,54 +19,54 @@ const stoppedUnexpectedly = (name: string) =>
 
 describe('upkeep alarms', () => {
   it('report a failed backup with the guests that it missed', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const failed: FailedBackup = {
       upid: 'UPID:pve3:1',
       node: 'pve3',
       vmid: null,
-      endMs: bench.clock.now(),
+      endMs: fixture.clock.now(),
       status: 'job errors',
       hasFailed: true,
       guests: null,
       mayBeFewer: false,
     };
-    await bench.change({ failedBackups: [failed] });
-    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
-    const [alarm] = bench.alarms();
+    await fixture.change({ failedBackups: [failed] });
+    assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
+    const [alarm] = fixture.alarms();
     assert.deepEqual(alarm?.actions[0]?.action, { kind: 'taskLog', id: alarm?.clusterId, upid: failed.upid });
-    await bench.change({
+    await fixture.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'VM is locked (snapshot)' }] }],
     });
-    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
+    assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
     assert.deepEqual(
-      bench.alarms()[0]?.guests.map(({ label }) => label),
+      fixture.alarms()[0]?.guests.map(({ label }) => label),
       ['102 cad-licence'],
     );
     assert.match(
-      bench.alarms()[0]?.meaning ?? '',
+      fixture.alarms()[0]?.explanation ?? '',
       messagePattern(messages.backupEnded, { status: 'VM is locked (snapshot)' }),
     );
-    await bench.change({
+    await fixture.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], mayBeFewer: true }],
     });
-    assert.deepEqual(bench.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
-    await bench.change({ failedBackups: [{ ...failed, vmid: 105 }] });
-    assert.deepEqual(bench.headlines(), [
+    assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
+    await fixture.change({ failedBackups: [{ ...failed, vmid: 105 }] });
+    assert.deepEqual(fixture.headlines(), [
       headline(messages.backupOfGuest({ guest: '105 ci-runner' }), messages.failed()),
     ]);
-    assert.deepEqual(bench.alarms()[0]?.actions.at(-1)?.action, {
+    assert.deepEqual(fixture.alarms()[0]?.actions.at(-1)?.action, {
       kind: 'operate',
       verb: 'backup',
       ids: ['guest:c0.prod/105'],
     });
-    await bench.change({ failedBackups: null });
-    assert.deepEqual(bench.headlines(), []);
-    bench.close();
+    await fixture.change({ failedBackups: null });
+    assert.deepEqual(fixture.headlines(), []);
+    fixture.close();
   });
 
   it('report the target of a failed replication unless it is offline', async () => {
-    const bench = await openAlarms();
-    const nowMs = bench.clock.now();
+    const fixture = await openAlarmFixture();
+    const nowMs = fixture.clock.now();
     const failedReplications = [102, 105].map((vmid, index) => ({
       id: `${vmid}-0`,
       vmid,
@@ -74,45 +74,45 @@ describe('upkeep alarms', () => {
       error: 'No route to host',
       lastSyncMs: nowMs - (index + 1) * 3_600_000,
     }));
-    await bench.change({ failedReplications });
-    assert.deepEqual(bench.headlines(), [
+    await fixture.change({ failedReplications });
+    assert.deepEqual(fixture.headlines(), [
       headline(
         messages.replication({ node: 'pve2' }),
         messages.failed(),
         messages.notReplicated({ count: 2 }),
       ),
     ]);
-    const [alarm] = bench.alarms();
-    assert.match(alarm?.meaning ?? '', inOrder(messages.oldestReplica({ age: '2h' }), 'No route to host'));
+    const [alarm] = fixture.alarms();
+    assert.match(alarm?.explanation ?? '', inOrder(messages.oldestReplica({ age: '2h' }), 'No route to host'));
     assert.deepEqual(
       alarm?.guests.map(({ label }) => label),
       ['102 cad-licence', '105 ci-runner'],
     );
-    await bench.change({ failedReplications }, { nodes: [buildLostNode('pve2', nowMs)] });
-    assert.ok(!bench.kinds().includes('replicationFailed'));
-    bench.close();
+    await fixture.change({ failedReplications }, { nodes: [buildOfflineNode('pve2', nowMs)] });
+    assert.ok(!fixture.kinds().includes('replicationFailed'));
+    fixture.close();
   });
 
   it('report each guest that did not start at boot once', async () => {
-    const bench = await openAlarms();
-    const sinceMs = bench.clock.now();
+    const fixture = await openAlarmFixture();
+    const sinceMs = fixture.clock.now();
     const off = { status: 'stopped', node: 'pve1', haManaged: 'notManaged' } as const;
     const guests = [101, 105, 106].map((vmid) => buildGuest(vmid, { ...off, name: `g${vmid}` }));
-    await bench.change({ missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] }, { guests });
-    assert.deepEqual(bench.headlines().sort(), [
+    await fixture.change({ missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] }, { guests });
+    assert.deepEqual(fixture.headlines().sort(), [
       stoppedUnexpectedly('g105'),
       headline('g106', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
     ]);
-    await bench.change({ missedStarts: [106] }, { guests: [buildGuest(106, { ...off, status: 'running' })] });
-    assert.doesNotMatch(bench.headlines().join(), /g106/);
-    bench.close();
+    await fixture.change({ missedStarts: [106] }, { guests: [buildGuest(106, { ...off, status: 'running' })] });
+    assert.doesNotMatch(fixture.headlines().join(), /g106/);
+    fixture.close();
   });
 
   it('warn two weeks before a certificate expires, and again once it has expired', async () => {
-    const bench = await openAlarms();
+    const fixture = await openAlarmFixture();
     const at = async (leftMs: number): Promise<string[]> => {
-      await bench.change({ certificateEndMs: bench.clock.now() + leftMs });
-      return bench.headlines();
+      await fixture.change({ certificateEndMs: fixture.clock.now() + leftMs });
+      return fixture.headlines();
     };
     assert.deepEqual(await at(15 * day), []);
     assert.deepEqual(await at(10 * day), [
@@ -126,24 +126,24 @@ describe('upkeep alarms', () => {
         messages.certificateRejected(),
       ),
     );
-    await bench.change({ certificateEndMs: bench.clock.now() - day, certificateNode: 'pve3' });
-    const [alarm] = bench.alarms();
+    await fixture.change({ certificateEndMs: fixture.clock.now() - day, certificateNode: 'pve3' });
+    const [alarm] = fixture.alarms();
     assert.deepEqual(
       [alarm?.subject, alarm?.code],
       [messages.certificate({ node: 'pve3' }), messages.certificateExpired.code],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('report a guest that stopped unexpectedly unless HA manages it', async () => {
-    const bench = await openAlarms();
-    const sinceMs = bench.clock.now();
+    const fixture = await openAlarmFixture();
+    const sinceMs = fixture.clock.now();
     const off = [103, 105].map((vmid) => buildGuest(vmid, { status: 'stopped', node: 'pve3' }));
     const guests = off.map((guest) =>
       guest.vmid === 105 ? { ...guest, name: 'ci-runner', haManaged: 'notManaged' as const } : guest,
     );
-    await bench.change({ unaskedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
-    assert.ok(bench.headlines().includes(stoppedUnexpectedly('ci-runner')), bench.headlines().join());
-    bench.close();
+    await fixture.change({ unaskedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
+    assert.ok(fixture.headlines().includes(stoppedUnexpectedly('ci-runner')), fixture.headlines().join());
+    fixture.close();
   });
 });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { BackgroundWork } from '../../../../src/domain/model/backgroundWork.ts';
+import { BackgroundQueue } from '../../../../src/domain/model/backgroundWork.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('background queue', () => {
   it('yields to other timers between two tasks that are due together', async () => {
     const clock = new FakeClock();
-    const background = new BackgroundWork(clock);
+    const background = new BackgroundQueue(clock);
     const done: string[] = [];
     for (const name of ['a', 'b', 'c'])
-      background.after(100, () => {
+      background.schedule(100, () => {
         done.push(name);
         clock.setTimeout(() => done.push(`after ${name}`), 0);
       });
@@ -19,27 +19,27 @@ describe('background queue', () => {
 
   it('runs urgent tasks first and skips canceled ones', async () => {
     const clock = new FakeClock();
-    const background = new BackgroundWork(clock);
+    const background = new BackgroundQueue(clock);
     const done: string[] = [];
-    background.after(0, () => {
+    background.schedule(0, () => {
       done.push('a');
       c.dispose();
     });
-    background.after(0, () => done.push('b'));
-    const c = background.after(0, () => done.push('c'));
-    background.after(0, () => done.push('urgent'), true);
+    background.schedule(0, () => done.push('b'));
+    const c = background.schedule(0, () => done.push('c'));
+    background.schedule(0, () => done.push('urgent'), true);
     await clock.advance(10);
     assert.deepEqual(done, ['a', 'urgent', 'b']);
   });
 
   it('continues after a task throws', async () => {
     const clock = new FakeClock();
-    const background = new BackgroundWork(clock);
+    const background = new BackgroundQueue(clock);
     const done: string[] = [];
-    background.after(0, () => {
+    background.schedule(0, () => {
       throw new Error('defect');
     });
-    background.after(1, () => done.push('next'));
+    background.schedule(1, () => done.push('next'));
     await assert.rejects(clock.advance(0));
     await clock.advance(10);
     assert.deepEqual(done, ['next']);

@@ -5,9 +5,9 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import {
   FleetModel,
   type ModelChange,
-  parseConsoleId,
+  parseFleetId,
   recordIdOfRow,
-  toConsoleId,
+  toFleetId,
 } from '../../../../src/domain/fleet/fleetModel.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
@@ -22,7 +22,7 @@ import {
   buildCluster,
   buildFleet,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   buildRule,
@@ -54,20 +54,20 @@ describe('fleet ids', () => {
       'guest:a.b.c/105',
       'rule:prod/x.y',
     ]) {
-      const id = toConsoleId('demo-2', recordId);
-      assert.deepEqual(parseConsoleId(id), {
+      const id = toFleetId('demo-2', recordId);
+      assert.deepEqual(parseFleetId(id), {
         connectionId: 'demo-2',
         kind: recordId.split(':')[0],
         recordId,
       });
     }
-    assert.equal(toConsoleId('demo', 'node:prod/pve1'), 'node:demo.prod/pve1');
+    assert.equal(toFleetId('demo', 'node:prod/pve1'), 'node:demo.prod/pve1');
   });
 
   it('resolve an attention row to its record', () => {
     assert.equal(recordIdOfRow('attention:demo.prod/ha/vm:105'), 'ha:demo.prod/vm:105');
-    assert.equal(parseConsoleId('connection:demo'), null);
-    assert.equal(parseConsoleId('nonsense'), null);
+    assert.equal(parseFleetId('connection:demo'), null);
+    assert.equal(parseFleetId('nonsense'), null);
   });
 
   it('distinguish identical clusters of two connections', () => {
@@ -89,7 +89,7 @@ describe('fleet model', () => {
     assert.equal(model.resourceIdOf('guest:demo.prod/102'), 'ha:demo.prod/vm:102');
     assert.equal(model.resourceIdOf('guest:demo.prod/103'), undefined);
     assert.deepEqual(
-      model.rulesNaming('cluster:demo.prod', 'vm:101').map(({ name }) => name),
+      model.rulesReferencing('cluster:demo.prod', 'vm:101').map(({ name }) => name),
       ['db-apart'],
     );
     assert.equal(index.resourcesOn('pve2').size, 1);
@@ -97,66 +97,66 @@ describe('fleet model', () => {
   });
 
   it('updates indexes and counts on moves, changes and removals', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    const index = bench.model.index('cluster:demo.prod');
-    only(bench).change({
+    const fixture = openModel({ demo: buildFleet('prod') });
+    const index = fixture.model.index('cluster:demo.prod');
+    only(fixture).change({
       resources: [buildResource(101, { node: 'pve3' }), buildResource(104, { state: 'error' })],
       rules: [buildRule('db-apart', { resources: ['vm:102', 'vm:104'] })],
       guests: [buildGuest(103, { node: 'pve2', haManaged: 'unknown' })],
     });
     assert.deepEqual([index.resourcesOn('pve1').size, index.resourcesOn('pve3').size], [1, 1]);
     assert.deepEqual([...index.problems], ['ha:demo.prod/vm:104']);
-    assert.equal(index.rulesNaming('vm:101').size, 0);
+    assert.equal(index.rulesReferencing('vm:101').size, 0);
     assert.equal(index.guestCounts.unknown, 1);
-    only(bench).change({}, ['ha:prod/vm:104', 'guest:prod/103']);
+    only(fixture).change({}, ['ha:prod/vm:104', 'guest:prod/103']);
     assert.equal(index.tallies.ha.total, 2);
     assert.equal(index.problems.size, 0);
     assert.deepEqual(index.guestCounts, { managed: 2, notManaged: 0, unknown: 0, templates: 0 });
   });
 
   it('marks guests and HA resources as last seen while their node is offline', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    const resource = () => bench.model.state('ha:demo.prod/vm:102')?.label;
+    const fixture = openModel({ demo: buildFleet('prod') });
+    const resource = () => fixture.model.state('ha:demo.prod/vm:102')?.label;
     assert.equal(resource(), started);
-    only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
+    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     assert.equal(resource(), lastSeen(started));
-    assert.equal(bench.model.state('guest:demo.prod/102')?.label, lastSeen(running));
-    assert.equal(bench.model.state('guest:demo.prod/101')?.label, running);
-    only(bench).change({ nodes: [buildNode('pve2')] });
-    assert.equal(bench.model.state('guest:demo.prod/102')?.label, running);
+    assert.equal(fixture.model.state('guest:demo.prod/102')?.label, lastSeen(running));
+    assert.equal(fixture.model.state('guest:demo.prod/101')?.label, running);
+    only(fixture).change({ nodes: [buildNode('pve2')] });
+    assert.equal(fixture.model.state('guest:demo.prod/102')?.label, running);
     assert.equal(resource(), started);
   });
 
   it('marks guests as last seen while their node is missing from the node list', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const labels = () =>
-      ['guest:demo.prod/101', 'ha:demo.prod/vm:101'].map((id) => bench.model.state(id)?.label);
-    only(bench).change({}, ['node:prod/pve1']);
+      ['guest:demo.prod/101', 'ha:demo.prod/vm:101'].map((id) => fixture.model.state(id)?.label);
+    only(fixture).change({}, ['node:prod/pve1']);
     assert.deepEqual(labels(), [lastSeen(running), lastSeen(started)]);
-    only(bench).change({ nodes: [buildNode('pve1')] });
+    only(fixture).change({ nodes: [buildNode('pve1')] });
     assert.deepEqual(labels(), [running, started]);
   });
 
   it('keeps an offline node critical after HA has moved its resources', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
-    assert.equal(bench.model.state('node:demo.prod/pve2')?.tone, 'fail');
-    only(bench).change({ resources: [buildResource(102, { node: 'pve3' })] });
-    assert.equal(bench.model.state('node:demo.prod/pve2')?.tone, 'fail');
-    only(bench).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
-    assert.deepEqual(bench.model.state('node:demo.prod/pve2')?.params, { resources: 0, unmanaged: 1 });
+    const fixture = openModel({ demo: buildFleet('prod') });
+    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    assert.equal(fixture.model.state('node:demo.prod/pve2')?.tone, 'fail');
+    only(fixture).change({ resources: [buildResource(102, { node: 'pve3' })] });
+    assert.equal(fixture.model.state('node:demo.prod/pve2')?.tone, 'fail');
+    only(fixture).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
+    assert.deepEqual(fixture.model.state('node:demo.prod/pve2')?.params, { resources: 0, unmanaged: 1 });
   });
 
   it('does not count a previously stopped guest as down, even once Proxmox reports it as unknown', () => {
     const on = (vmid: number, status: Guest['status']) =>
       buildGuest(vmid, { node: 'pve3', haManaged: 'notManaged', status });
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const labels = () => [
-      bench.model.state('node:demo.prod/pve3')?.label,
-      bench.model.alarms.all().find(({ kind }) => kind === 'nodeLost')?.cost,
+      fixture.model.state('node:demo.prod/pve3')?.label,
+      fixture.model.alarms.all().find(({ kind }) => kind === 'nodeLost')?.impact,
     ];
-    only(bench).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
-    only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
+    only(fixture).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
+    only(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     const atFirst = labels();
     assert.deepEqual(atFirst, [
       nodeStateMessages.offlineWithDetail({
@@ -165,68 +165,68 @@ describe('fleet model', () => {
       }),
       alarmMessages.guestsDown({ count: 1 }),
     ]);
-    only(bench).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
+    only(fixture).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
     assert.deepEqual(labels(), atFirst);
   });
 
   it('detects a violated anti-affinity rule when its resources share a node', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.active.code);
-    only(bench).change({ resources: [buildResource(102, { node: 'pve1' })] });
-    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.violated.code);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    assert.equal(fixture.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.active.code);
+    only(fixture).change({ resources: [buildResource(102, { node: 'pve1' })] });
+    assert.equal(fixture.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.violated.code);
   });
 
   it('emits several changes as one batch, and each of them immediately', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    await bench.clock.advance(300);
-    const batches = recordChanges(bench.model);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    await fixture.clock.advance(300);
+    const batches = recordChanges(fixture.model);
     let immediate = 0;
-    bench.model.onDidChangeNow(() => {
+    fixture.model.onDidChangeNow(() => {
       immediate += 1;
     });
     for (const state of ['migrate', 'error', 'stopped'])
-      only(bench).change({ resources: [buildResource(101, { state })] });
+      only(fixture).change({ resources: [buildResource(101, { state })] });
     assert.deepEqual([immediate, batches.length], [3, 0]);
-    await bench.clock.advance(250);
+    await fixture.clock.advance(250);
     assert.equal(batches.length, 1);
     assert.ok(batches[0]?.changed.has('ha:demo.prod/vm:101'));
     assert.ok(!batches[0]?.changed.has('ha:demo.prod/vm:102'));
   });
 
   it('marks records as last known while quorum is lost', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    await bench.clock.advance(300);
-    const batches = recordChanges(bench.model);
-    only(bench).change({
+    const fixture = openModel({ demo: buildFleet('prod') });
+    await fixture.clock.advance(300);
+    const batches = recordChanges(fixture.model);
+    only(fixture).change({
       clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } })],
     });
-    await bench.clock.advance(250);
+    await fixture.clock.advance(250);
     assert.deepEqual([...(batches[0]?.contexts ?? [])], ['cluster:demo.prod']);
-    const shown = bench.model.state('ha:demo.prod/vm:101');
+    const shown = fixture.model.state('ha:demo.prod/vm:101');
     assert.deepEqual(
       [shown?.code, shown?.params.stateCode, shown?.tone],
       [stateMessages.lastKnown.code, haResourceStateMessages.started.code, 'unknown'],
     );
-    only(bench).change({ clusters: [buildCluster('prod')] });
-    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.label, started);
+    only(fixture).change({ clusters: [buildCluster('prod')] });
+    assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.label, started);
   });
 
   it('marks records as stale when no update arrives', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    assert.equal(bench.model.lastKnown('cluster:demo.prod'), null);
-    await bench.clock.advance(66_000);
-    assert.equal(bench.model.lastKnown('cluster:demo.prod'), 'stale');
-    assert.equal(bench.model.state('node:demo.prod/pve1')?.tone, 'unknown');
+    const fixture = openModel({ demo: buildFleet('prod') });
+    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), null);
+    await fixture.clock.advance(66_000);
+    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), 'stale');
+    assert.equal(fixture.model.state('node:demo.prod/pve1')?.tone, 'unknown');
   });
 
   it('treats data from the future as stale after the clock was set back', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    bench.clock.set(-3_600_000);
-    await bench.clock.advance(6_000);
-    assert.equal(bench.model.lastKnown('cluster:demo.prod'), 'stale');
-    assert.equal(bench.model.context('cluster:demo.prod')?.quorum.tone, 'unknown');
-    only(bench).store.noteServerTime(builtAtMs + 6_000, bench.clock.now());
-    assert.equal(bench.model.lastKnown('cluster:demo.prod'), null);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    fixture.clock.set(-3_600_000);
+    await fixture.clock.advance(6_000);
+    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), 'stale');
+    assert.equal(fixture.model.context('cluster:demo.prod')?.quorum.tone, 'unknown');
+    only(fixture).store.updateServerTime(builtAtMs + 6_000, fixture.clock.now());
+    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), null);
   });
 
   it('trusts the data of a partitioned cluster only if it comes from the quorate partition', () => {
@@ -243,84 +243,84 @@ describe('fleet model', () => {
   });
 
   it('marks a resource as having no eligible node after a long recovery', async () => {
-    const bench = openModel({
+    const fixture = openModel({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
         resources: [buildResource(101, { state: 'recovery', stateSinceMs: builtAtMs })],
       },
     });
-    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.tone, 'busy');
-    await bench.clock.advance(186_000);
-    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.code, haResourceStateMessages.noEligibleNode.code);
-    assert.ok(bench.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
+    assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.tone, 'busy');
+    await fixture.clock.advance(186_000);
+    assert.equal(fixture.model.state('ha:demo.prod/vm:101')?.code, haResourceStateMessages.noEligibleNode.code);
+    assert.ok(fixture.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
   });
 
   it('marks a started HA resource as not running if its guest stays stopped', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const shown = () => {
-      const state = bench.model.state('ha:demo.prod/vm:101');
+      const state = fixture.model.state('ha:demo.prod/vm:101');
       return [state?.code, state?.tone];
     };
-    only(bench).change({ guests: [buildGuest(101, { status: 'stopped' })] });
+    only(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
     assert.deepEqual(shown(), [haResourceStateMessages.justStarted.code, 'busy']);
-    await bench.clock.advance(36_000);
+    await fixture.clock.advance(36_000);
     assert.deepEqual(shown(), [haResourceStateMessages.notRunning.code, 'warn']);
-    assert.ok(bench.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
-    only(bench).change({ guests: [buildGuest(101)] });
+    assert.ok(fixture.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
+    only(fixture).change({ guests: [buildGuest(101)] });
     assert.deepEqual(shown(), [haResourceStateMessages.started.code, 'calm']);
   });
 
   it('removes only the records of a removed connection', async () => {
-    const bench = openModel({ left: buildFleet('prod'), right: buildFleet('prod') });
-    await bench.clock.advance(300);
-    const batches = recordChanges(bench.model);
-    bench.model.setConnections(bench.model.connections.filter(({ id }) => id === 'right'));
-    await bench.clock.advance(300);
+    const fixture = openModel({ left: buildFleet('prod'), right: buildFleet('prod') });
+    await fixture.clock.advance(300);
+    const batches = recordChanges(fixture.model);
+    fixture.model.setConnections(fixture.model.connections.filter(({ id }) => id === 'right'));
+    await fixture.clock.advance(300);
     assert.deepEqual(
-      bench.model.clusters().map(({ id }) => id),
+      fixture.model.clusters().map(({ id }) => id),
       ['cluster:right.prod'],
     );
     assert.ok(batches[0]?.removed.has('ha:left.prod/vm:101'));
     assert.ok([...(batches[0]?.removed ?? [])].every((id) => id.includes('left.')));
-    bench.connections.left?.change({ resources: [buildResource(101, { state: 'error' })] });
-    assert.equal(bench.model.record('ha:left.prod/vm:101'), undefined);
+    fixture.connections.left?.change({ resources: [buildResource(101, { state: 'error' })] });
+    assert.equal(fixture.model.record('ha:left.prod/vm:101'), undefined);
   });
 
   it('discards the failure tolerance of a cluster that was removed and added again', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    const promise = toleranceWithTone('ok');
-    const { connections } = bench.model;
+    const fixture = openModel({ demo: buildFleet('prod') });
+    const tolerance = toleranceWithTone('ok');
+    const { connections } = fixture.model;
     const id = 'cluster:demo.prod';
 
-    bench.model.setFailureTolerance(id, promise);
-    only(bench).change({}, ['cluster:prod']);
-    only(bench).change({ clusters: [buildCluster('prod')] });
-    assert.equal(bench.model.failureTolerance(id), undefined);
+    fixture.model.setFailureTolerance(id, tolerance);
+    only(fixture).change({}, ['cluster:prod']);
+    only(fixture).change({ clusters: [buildCluster('prod')] });
+    assert.equal(fixture.model.failureTolerance(id), undefined);
 
-    bench.model.setFailureTolerance(id, promise);
-    bench.model.setConnections([]);
-    bench.model.setConnections(connections);
-    assert.ok(bench.model.cluster(id));
-    assert.equal(bench.model.failureTolerance(id), undefined);
+    fixture.model.setFailureTolerance(id, tolerance);
+    fixture.model.setConnections([]);
+    fixture.model.setConnections(connections);
+    assert.ok(fixture.model.cluster(id));
+    assert.equal(fixture.model.failureTolerance(id), undefined);
   });
 
   it('discards only a positive failure tolerance when a node goes offline', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
-    bench.model.setFailureTolerance(id, toleranceWithTone('ok'));
-    only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
-    assert.equal(bench.model.failureTolerance(id), undefined);
-    bench.model.setFailureTolerance(id, toleranceWithTone('warn'));
-    only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
-    assert.equal(bench.model.failureTolerance(id)?.tone, 'warn');
+    fixture.model.setFailureTolerance(id, toleranceWithTone('ok'));
+    only(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    assert.equal(fixture.model.failureTolerance(id), undefined);
+    fixture.model.setFailureTolerance(id, toleranceWithTone('warn'));
+    only(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
+    assert.equal(fixture.model.failureTolerance(id)?.tone, 'warn');
   });
 
   it('reports only the cluster as changed when its failure tolerance changes', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    await bench.clock.advance(300);
-    const reported = recordChanges(bench.model);
-    bench.model.setFailureTolerance('cluster:demo.prod', toleranceWithTone('unknown'));
-    await bench.clock.advance(250);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    await fixture.clock.advance(300);
+    const reported = recordChanges(fixture.model);
+    fixture.model.setFailureTolerance('cluster:demo.prod', toleranceWithTone('unknown'));
+    await fixture.clock.advance(250);
     assert.deepEqual(
       reported.map(({ changed, contexts }) => [[...changed], [...contexts]]),
       [[['cluster:demo.prod'], []]],
@@ -328,8 +328,8 @@ describe('fleet model', () => {
   });
 
   it('keeps records when a server becomes unreachable', () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    only(bench).setState({
+    const fixture = openModel({ demo: buildFleet('prod') });
+    only(fixture).setState({
       kind: 'waiting',
       error: {
         ...(buildCluster().freshness.error ?? {
@@ -345,7 +345,7 @@ describe('fleet model', () => {
       },
       retryAtMs: builtAtMs,
     });
-    assert.equal(bench.model.index('cluster:demo.prod').tallies.ha.total, 2);
+    assert.equal(fixture.model.index('cluster:demo.prod').tallies.ha.total, 2);
   });
 
   it('converts server times to the local clock', () => {
@@ -363,15 +363,15 @@ describe('fleet model', () => {
     );
     const model = new FleetModel(new FakeClock(builtAtMs));
     model.setConnections([{ id: 'demo', name: 'demo', kind: 'aggregator', tls: null, connection }]);
-    assert.equal(model.toConsoleTime('demo', builtAtMs + 90_000), builtAtMs);
+    assert.equal(model.toLocalTime('demo', builtAtMs + 90_000), builtAtMs);
   });
 
   it('leaves no timer running after it is disposed or emptied', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    await bench.clock.advance(300);
-    bench.model.setConnections([]);
-    await bench.clock.advance(300);
-    assert.equal(bench.clock.pendingTimers, 0);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    await fixture.clock.advance(300);
+    fixture.model.setConnections([]);
+    await fixture.clock.advance(300);
+    assert.equal(fixture.clock.pendingTimers, 0);
     const other = openModel({ demo: buildFleet('prod') });
     other.model.dispose();
     assert.equal(other.clock.pendingTimers, 0);

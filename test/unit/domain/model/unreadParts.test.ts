@@ -15,23 +15,23 @@ import {
   buildDelta,
   buildError,
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { ShownHaStatus } from '../../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../../support/shownHaStatus.ts';
 import { openModel } from '../../ui/support.ts';
 
 const failed: Partial<Section> = { state: 'failed', error: buildError({ code: 'httpError' }) };
 
-function show(sections: Partial<Record<SectionName, Partial<Section>>>, over: Partial<FleetRecords> = {}) {
-  const bench = openModel({ server: { ...buildFleet('prod', { sections }), ...over } });
-  const { model, clock } = bench;
+function show(sections: Partial<Record<SectionName, Partial<Section>>>, overrides: Partial<FleetRecords> = {}) {
+  const fixture = openModel({ server: { ...buildFleet('prod', { sections }), ...overrides } });
+  const { model, clock } = fixture;
   const [entry] = model.clusters();
   assert.ok(entry !== undefined);
-  const page = new ShownHaStatus(model, entry.id).whole(builtAtMs);
+  const page = new HaStatusHarness(model, entry.id).whole(builtAtMs);
   const tree = createFleetTree(model, clock);
   const context = model.context(entry.id);
   assert.ok(context !== undefined);
@@ -93,7 +93,7 @@ describe('sections that are missing or incomplete', () => {
   it('do not hide a problem that another section still reports', () => {
     const { model } = show(
       { haStatus: failed, haResources: failed },
-      { nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)] },
+      { nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 42_000)] },
     );
     assert.equal(model.state('node:server.prod/pve1')?.tone, 'unknown');
     assert.equal(model.state('node:server.prod/pve2')?.tone, 'fail');

@@ -4,11 +4,11 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 
 describe('dismissal of a notification', () => {
-  const open = (isSomebodyThere: () => boolean) => {
+  const open = (isUserActive: () => boolean) => {
     const clock = new FakeClock(builtAtMs);
-    const shown = { holds: true, isOver: false };
-    void waitForDismissal({ holds: () => shown.holds }, clock, isSomebodyThere).then(() => {
-      shown.isOver = true;
+    const shown = { isRelevant: true, isDismissed: false };
+    void waitForDismissal({ isRelevant: () => shown.isRelevant }, clock, isUserActive).then(() => {
+      shown.isDismissed = true;
     });
     return { clock, shown };
   };
@@ -16,24 +16,24 @@ describe('dismissal of a notification', () => {
   it('happens as soon as it no longer applies, even if it was not read', async () => {
     const { clock, shown } = open(() => false);
     await clock.advance(3_600_000);
-    assert.equal(shown.isOver, false);
-    shown.holds = false;
+    assert.equal(shown.isDismissed, false);
+    shown.isRelevant = false;
     await clock.advance(1_000);
-    assert.equal(shown.isOver, true);
+    assert.equal(shown.isDismissed, true);
     assert.equal(clock.pendingTimers, 0);
   });
 
   it('happens after the user has been active for a total of 30 seconds', async () => {
-    let isThere = true;
-    const { clock, shown } = open(() => isThere);
+    let isActive = true;
+    const { clock, shown } = open(() => isActive);
     await clock.advance(20_000);
-    isThere = false;
+    isActive = false;
     await clock.advance(600_000);
-    assert.equal(shown.isOver, false);
-    isThere = true;
+    assert.equal(shown.isDismissed, false);
+    isActive = true;
     await clock.advance(9_000);
-    assert.equal(shown.isOver, false);
+    assert.equal(shown.isDismissed, false);
     await clock.advance(1_000);
-    assert.equal(shown.isOver, true);
+    assert.equal(shown.isDismissed, true);
   });
 });

@@ -22,7 +22,7 @@ import {
   buildError,
   buildFencing,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
@@ -53,13 +53,13 @@ const unmanagedStayDown = recoveryMessages.unmanaged({ count: 2, names: 'guest-2
 
 describe('quorum notifications', () => {
   it('report a loss of quorum once, and its return with the duration of the outage', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
-    assert.equal(bench.watch.hasReported('cluster:c0.prod'), false);
-    bench.change(lostQuorum);
-    await bench.pass(190_000);
-    assert.equal(bench.watch.hasReported('cluster:c0.prod'), true);
-    const [lost, ...none] = bench.reported();
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
+    assert.equal(fixture.watch.hasReported('cluster:c0.prod'), false);
+    fixture.change(lostQuorum);
+    await fixture.advance(190_000);
+    assert.equal(fixture.watch.hasReported('cluster:c0.prod'), true);
+    const [lost, ...none] = fixture.reported();
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
@@ -71,15 +71,15 @@ describe('quorum notifications', () => {
         quorumStateMessages.noQuorumNextStep(),
       ),
     );
-    assert.deepEqual([lost.kind, lost.holds()], ['quorum', true]);
+    assert.deepEqual([lost.kind, lost.isRelevant()], ['quorum', true]);
     assert.deepEqual(
       lost.buttons.map(({ label, command, argument }) => [label, command, argument]),
       [[notificationMessages.openHaStatus(), 'proxbox.cluster.openHaStatus', 'cluster:c0.prod']],
     );
-    bench.change({ quorum: { state: 'quorate', votes: 4, margin: 1 } });
-    await bench.pass(minute);
-    assert.equal(lost.holds(), false);
-    const [recovery, ...others] = bench.reported();
+    fixture.change({ quorum: { state: 'quorate', votes: 4, margin: 1 } });
+    await fixture.advance(minute);
+    assert.equal(lost.isRelevant(), false);
+    const [recovery, ...others] = fixture.reported();
     assert.deepEqual(
       [recovery?.text, others],
       [
@@ -87,61 +87,61 @@ describe('quorum notifications', () => {
         [],
       ],
     );
-    assert.equal(recovery?.holds(), true);
-    bench.change(lostQuorum);
-    await bench.pass(1_000);
-    assert.equal(recovery?.holds(), false);
-    bench.close();
-    assert.equal(bench.clock.pendingTimers, 0);
+    assert.equal(recovery?.isRelevant(), true);
+    fixture.change(lostQuorum);
+    await fixture.advance(1_000);
+    assert.equal(recovery?.isRelevant(), false);
+    fixture.close();
+    assert.equal(fixture.clock.pendingTimers, 0);
   });
 
   it('resume after the normal cooldown even if the clock was set back by an hour', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
     for (const change of [lostQuorum, quorate]) {
-      bench.change(change);
-      await bench.pass(minute);
+      fixture.change(change);
+      await fixture.advance(minute);
     }
-    assert.equal(bench.reported().length, 2);
-    bench.clock.set(-60 * minute);
-    await bench.pass(10 * minute);
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    assert.match(bench.reported()[0]?.text ?? '', noQuorumIn('prod'));
-    bench.close();
+    assert.equal(fixture.reported().length, 2);
+    fixture.clock.set(-60 * minute);
+    await fixture.advance(10 * minute);
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    assert.match(fixture.reported()[0]?.text ?? '', noQuorumIn('prod'));
+    fixture.close();
   });
 
   it('are not sent for the first snapshot of a cluster', async () => {
-    const bench = await openNotificationFixture({
+    const fixture = await openNotificationFixture({
       cluster: {
         ...lostQuorum,
         master: buildMaster({ state: 'silent' }),
         fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs - 7_200_000 }),
       },
     });
-    await bench.pass(5 * minute);
-    assert.deepEqual(bench.texts(), []);
+    await fixture.advance(5 * minute);
+    assert.deepEqual(fixture.texts(), []);
     // Quorum returns, and the other problems that become visible existed before.
-    bench.change(
+    fixture.change(
       { quorum: { state: 'quorate', votes: 3, margin: 0 } },
       {
         resources: [buildResource(101, { node: 'pve4', state: 'error' })],
-        nodes: [buildLostNode('pve4', builtAtMs)],
+        nodes: [buildOfflineNode('pve4', builtAtMs)],
       },
     );
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), [regained(3, quorumStateMessages.noMargin())]);
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), [regained(3, quorumStateMessages.noMargin())]);
   });
 
   it('report a lost connection once after a minute, and not as a loss of quorum', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
-    bench.unread.add('c0');
-    bench.connections.c0?.setState(notRead);
-    await bench.pass(50_000);
-    assert.deepEqual(bench.texts(), []);
-    await bench.pass(30 * minute);
-    const [only, ...none] = bench.reported();
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
+    fixture.unread.add('c0');
+    fixture.connections.c0?.setState(notRead);
+    await fixture.advance(50_000);
+    assert.deepEqual(fixture.texts(), []);
+    await fixture.advance(30 * minute);
+    const [only, ...none] = fixture.reported();
     assert.deepEqual(none, []);
     assert.match(
       only?.text ?? '',
@@ -163,126 +163,126 @@ describe('quorum notifications', () => {
       ],
     );
     // Events during the outage are reported once the connection is back.
-    bench.unread.clear();
-    bench.connections.c0?.setState({ kind: 'live', via: 'stream', intervalMs: 5_000 });
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    assert.equal(bench.reported()[0]?.transition, 'quorumLost');
+    fixture.unread.clear();
+    fixture.connections.c0?.setState({ kind: 'live', via: 'stream', intervalMs: 5_000 });
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    assert.equal(fixture.reported()[0]?.transition, 'quorumLost');
   });
 
   it('report a recent loss of quorum while other lists are failing', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
-    bench.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
-    await bench.clock.advance(3_000);
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
+    fixture.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
+    await fixture.clock.advance(3_000);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['quorumLost'],
     );
   });
 
   it('are not sent while polling is paused', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
-    bench.unread.add('c0');
-    bench.connections.c0?.setState({ kind: 'idle' });
-    await bench.pass(30 * minute);
-    assert.deepEqual(bench.texts(), []);
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
+    fixture.unread.add('c0');
+    fixture.connections.c0?.setState({ kind: 'idle' });
+    await fixture.advance(30 * minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 
   it('are not sent if quorum is briefly unknown or lost', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({ quorum: { state: 'unknown', votes: null, margin: null } });
-    await bench.pass(50_000);
-    bench.change(quorate);
-    await bench.pass(minute);
-    bench.change(lostQuorum);
-    await bench.clock.advance(1_000);
-    bench.change(quorate);
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    const fixture = await openNotificationFixture();
+    fixture.change({ quorum: { state: 'unknown', votes: null, margin: null } });
+    await fixture.advance(50_000);
+    fixture.change(quorate);
+    await fixture.advance(minute);
+    fixture.change(lostQuorum);
+    await fixture.clock.advance(1_000);
+    fixture.change(quorate);
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 
   it('are sent at most once in ten minutes while quorum is flapping', async () => {
-    const bench = await openNotificationFixture();
+    const fixture = await openNotificationFixture();
     for (let round = 0; round < 7; round += 1) {
-      bench.change(lostQuorum);
-      await bench.pass(30_000);
-      bench.change(quorate);
-      await bench.pass(30_000);
+      fixture.change(lostQuorum);
+      await fixture.advance(30_000);
+      fixture.change(quorate);
+      await fixture.advance(30_000);
     }
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['quorumLost', 'quorumRegained'],
     );
-    bench.change(lostQuorum);
-    await bench.pass(10 * minute);
+    fixture.change(lostQuorum);
+    await fixture.advance(10 * minute);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['quorumLost'],
     );
   });
 
   it('are sent once for a cluster with two connections, and twice for two clusters with the same name', async () => {
     const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' })] };
-    const twins = await openNotificationFixture({ connections: ['c0', 'c1'], records: certified });
-    twins.change(lostQuorum);
-    await twins.pass(minute);
-    assert.equal(twins.reported().length, 1);
-    twins.change(quorate);
-    await twins.pass(minute);
-    assert.equal(twins.reported().length, 1);
+    const duplicates = await openNotificationFixture({ connections: ['c0', 'c1'], records: certified });
+    duplicates.change(lostQuorum);
+    await duplicates.advance(minute);
+    assert.equal(duplicates.reported().length, 1);
+    duplicates.change(quorate);
+    await duplicates.advance(minute);
+    assert.equal(duplicates.reported().length, 1);
 
     // A second site that was cloned from the same image has the same names and addresses.
-    const namesakes = await openNotificationFixture({ connections: ['c0', 'c1'] });
-    namesakes.change(lostQuorum);
-    await namesakes.pass(minute);
-    const [first = '', second = '', ...none] = namesakes.texts();
+    const sameName = await openNotificationFixture({ connections: ['c0', 'c1'] });
+    sameName.change(lostQuorum);
+    await sameName.advance(minute);
+    const [first = '', second = '', ...none] = sameName.texts();
     assert.match(first, noQuorumIn('prod (c0)'));
     assert.match(second, noQuorumIn('prod (c1)'));
     assert.deepEqual(none, []);
   });
 
   it("are dropped while their kind is turned off or the cluster's page is visible", async () => {
-    const bench = await openNotificationFixture();
-    bench.off.add('quorum');
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    bench.off.clear();
-    await bench.pass(20 * minute);
-    assert.deepEqual(bench.texts(), []);
-    bench.watched.add('cluster:c0.prod');
-    bench.change(quorate);
-    await bench.pass(minute);
-    bench.watched.clear();
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    const fixture = await openNotificationFixture();
+    fixture.off.add('quorum');
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    fixture.off.clear();
+    await fixture.advance(20 * minute);
+    assert.deepEqual(fixture.texts(), []);
+    fixture.watched.add('cluster:c0.prod');
+    fixture.change(quorate);
+    await fixture.advance(minute);
+    fixture.watched.clear();
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 
   it("no longer apply once the cluster's page is visible", async () => {
-    const bench = await openNotificationFixture();
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    const [notification] = bench.reported();
-    assert.equal(notification?.holds(), true);
-    bench.watched.add('cluster:c0.prod');
-    assert.equal(notification.holds(), false);
+    const fixture = await openNotificationFixture();
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    const [notification] = fixture.reported();
+    assert.equal(notification?.isRelevant(), true);
+    fixture.watched.add('cluster:c0.prod');
+    assert.equal(notification.isRelevant(), false);
   });
 
   it('do not let a name form a link', async () => {
-    const bench = await openNotificationFixture({ cluster: { name: '[x](command:evil)' } });
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    assert.match(bench.texts()[0] ?? '', noQuorumIn('(x)(command:evil)'));
+    const fixture = await openNotificationFixture({ cluster: { name: '[x](command:evil)' } });
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    assert.match(fixture.texts()[0] ?? '', noQuorumIn('(x)(command:evil)'));
   });
 });
 
 describe('notifications about spare votes and the quorum device', () => {
   it('report that no spare votes are left, except for a small cluster with all its votes', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({ quorum: { votes: 3, margin: 0 } });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), [
+    const fixture = await openNotificationFixture();
+    fixture.change({ quorum: { votes: 3, margin: 0 } });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         headline(
@@ -296,26 +296,26 @@ describe('notifications about spare votes and the quorum device', () => {
     ]);
     const small = await openNotificationFixture();
     small.change({ quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } });
-    await small.pass(minute);
+    await small.advance(minute);
     assert.deepEqual(small.texts(), []);
   });
 
   it('are not sent if the missing nodes are in maintenance mode', async () => {
-    const bench = await openNotificationFixture({ records: { resources: [] } });
-    bench.change(
+    const fixture = await openNotificationFixture({ records: { resources: [] } });
+    fixture.change(
       { quorum: { votes: 3, margin: 0 } },
-      { nodes: ['pve4', 'pve5'].map((name) => buildLostNode(name, builtAtMs, { haState: 'maintenance' })) },
+      { nodes: ['pve4', 'pve5'].map((name) => buildOfflineNode(name, builtAtMs, { haState: 'maintenance' })) },
     );
-    await bench.pass(20 * minute);
-    assert.deepEqual(bench.texts(), []);
+    await fixture.advance(20 * minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 
   it('report a disconnected device together with the remaining tolerance', async () => {
     const device = { state: 'connected', votes: 1, algorithm: null, host: null, rawState: null } as const;
-    const bench = await openNotificationFixture({ cluster: { quorum: { device } } });
-    bench.change({ quorum: { votes: 3, margin: 0, device: { ...device, state: 'notConnected' } } });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), [
+    const fixture = await openNotificationFixture({ cluster: { quorum: { device } } });
+    fixture.change({ quorum: { votes: 3, margin: 0, device: { ...device, state: 'notConnected' } } });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         headline(null, quorumAlarmMessages.deviceDisconnected(), quorumStateMessages.noMargin()),
@@ -323,25 +323,25 @@ describe('notifications about spare votes and the quorum device', () => {
         quorumStateMessages.deviceDisconnectedNextStep(),
       ),
     ]);
-    bench.change({ quorum: { device: { ...device, state: 'unknown' } } });
-    await bench.pass(minute);
+    fixture.change({ quorum: { device: { ...device, state: 'unknown' } } });
+    await fixture.advance(minute);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['marginGone'],
     );
   });
 });
 
 describe('node notifications', () => {
-  const lost = (at: number, over = {}) => buildLostNode('pve4', at, over);
+  const lost = (at: number, over = {}) => buildOfflineNode('pve4', at, over);
   const fourVotes = { quorum: { votes: 4, margin: 1 } } as const;
 
   it('report an offline node with the predicted recovery, and later the result', async () => {
-    const bench = await openNotificationFixture();
-    const at = bench.clock.now();
-    bench.change(fourVotes, { nodes: [lost(at)] });
-    await bench.pass(10_000);
-    const [notification] = bench.reported();
+    const fixture = await openNotificationFixture();
+    const at = fixture.clock.now();
+    fixture.change(fourVotes, { nodes: [lost(at)] });
+    await fixture.advance(10_000);
+    const [notification] = fixture.reported();
     assert.equal(
       notification?.text,
       alarmNotification(
@@ -353,19 +353,19 @@ describe('node notifications', () => {
       ),
     );
     assert.equal(notification.buttons[1]?.argument, 'node:c0.prod/pve4');
-    await bench.pass(50_000);
-    bench.change({}, { nodes: [lost(at, { haState: 'fence' })] });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    await fixture.advance(50_000);
+    fixture.change({}, { nodes: [lost(at, { haState: 'fence' })] });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
     const moved = (state: string) =>
       Array.from({ length: 9 }, (_unused, index) => buildResource(101 + index, { node: 'pve1', state }));
     // While the guests are starting, the result is not known yet.
-    bench.change({}, { nodes: [lost(at)], resources: moved('starting') });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
-    bench.change({}, { resources: moved('started') });
-    await bench.pass(minute);
-    const [fenced, ...none] = bench.reported();
+    fixture.change({}, { nodes: [lost(at)], resources: moved('starting') });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
+    fixture.change({}, { resources: moved('started') });
+    await fixture.advance(minute);
+    const [fenced, ...none] = fixture.reported();
     assert.equal(
       fenced?.text,
       notificationMessages.recoveryFinished({
@@ -374,7 +374,7 @@ describe('node notifications', () => {
         details: `${recoveryMessages.recovered({ count: 9 })} ${unmanagedStayDown}`,
       }),
     );
-    assert.deepEqual([fenced.holds(), none], [true, []]);
+    assert.deepEqual([fenced.isRelevant(), none], [true, []]);
   });
 
   it('predict no restart while HA is disarmed, and a later one if the master failed', async () => {
@@ -382,7 +382,7 @@ describe('node notifications', () => {
       cluster: { fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }) },
     });
     disarmed.change(fourVotes, { nodes: [lost(builtAtMs)] });
-    await disarmed.pass(10_000);
+    await disarmed.advance(10_000);
     assert.match(
       disarmed.texts()[0] ?? '',
       messagePattern(recoveryMessages.waiting, {
@@ -392,18 +392,18 @@ describe('node notifications', () => {
     );
     const master = await openNotificationFixture({ cluster: { master: buildMaster({ node: 'pve4' }) } });
     master.change(fourVotes, { nodes: [lost(builtAtMs)] });
-    await master.pass(10_000);
+    await master.advance(10_000);
     assert.ok(master.texts()[0]?.includes(nineRestartAt(builtAtMs + 180_000)));
   });
 
   it('combine nodes that go offline together', async () => {
-    const bench = await openNotificationFixture();
-    bench.change(
+    const fixture = await openNotificationFixture();
+    fixture.change(
       { quorum: { votes: 3, margin: 0 } },
-      { nodes: [lost(builtAtMs), buildLostNode('pve5', builtAtMs)] },
+      { nodes: [lost(builtAtMs), buildOfflineNode('pve5', builtAtMs)] },
     );
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), [
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         offlineHeadline('pve4, pve5', 11),
@@ -416,68 +416,68 @@ describe('node notifications', () => {
   });
 
   it('report the failure and recovery of a node in maintenance mode that was not drained yet', async () => {
-    const bench = await openNotificationFixture();
+    const fixture = await openNotificationFixture();
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
-    bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
-    await bench.pass(minute);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), inMaintenance)] });
-    await bench.pass(minute);
+    fixture.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
+    await fixture.advance(minute);
+    fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), inMaintenance)] });
+    await fixture.advance(minute);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['nodeLost'],
     );
-    bench.change({}, { nodes: [lost(bench.clock.now(), { ...inMaintenance, haState: 'fence' })] });
-    await bench.pass(minute);
-    bench.change(
+    fixture.change({}, { nodes: [lost(fixture.clock.now(), { ...inMaintenance, haState: 'fence' })] });
+    await fixture.advance(minute);
+    fixture.change(
       {},
       {
-        nodes: [lost(bench.clock.now(), { ...inMaintenance, haState: 'unknown' })],
+        nodes: [lost(fixture.clock.now(), { ...inMaintenance, haState: 'unknown' })],
         resources: Array.from({ length: 9 }, (_, at) => buildResource(101 + at, { node: 'pve1' })),
       },
     );
-    await bench.pass(minute);
+    await fixture.advance(minute);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['nodeFenced'],
     );
   });
 
   it('are not sent when a drained node goes offline or returns', async () => {
-    const bench = await openNotificationFixture({ records: { resources: [] } });
+    const fixture = await openNotificationFixture({ records: { resources: [] } });
     const inMaintenance = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
-    bench.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
-    await bench.pass(minute);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), inMaintenance)] });
-    await bench.pass(20 * minute);
-    bench.change(quorate, { nodes: [buildNode('pve4')] });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    fixture.change({}, { nodes: [buildNode('pve4', inMaintenance)] });
+    await fixture.advance(minute);
+    fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), inMaintenance)] });
+    await fixture.advance(20 * minute);
+    fixture.change(quorate, { nodes: [buildNode('pve4')] });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 
   it('are delayed by five minutes for a rebooting node', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({}, { nodes: [buildNode('pve4', { lrm: buildLrm({ state: 'restarting' }) })] });
-    await bench.pass(10_000);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now(), { lrm: buildLrm({ state: 'silent' }) })] });
-    await bench.pass(4 * minute);
-    assert.deepEqual(bench.texts(), []);
-    await bench.pass(2 * minute);
-    assert.equal(bench.reported()[0]?.transition, 'nodeLost');
+    const fixture = await openNotificationFixture();
+    fixture.change({}, { nodes: [buildNode('pve4', { lrm: buildLrm({ state: 'restarting' }) })] });
+    await fixture.advance(10_000);
+    fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), { lrm: buildLrm({ state: 'silent' }) })] });
+    await fixture.advance(4 * minute);
+    assert.deepEqual(fixture.texts(), []);
+    await fixture.advance(2 * minute);
+    assert.equal(fixture.reported()[0]?.transition, 'nodeLost');
   });
 
   it('are not sent for a brief outage or for the return of a node', async () => {
-    const bench = await openNotificationFixture();
-    bench.change(fourVotes, { nodes: [lost(builtAtMs)] });
-    await bench.clock.advance(3_000);
-    bench.change(quorate, { nodes: [buildNode('pve4')] });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
-    bench.change(fourVotes, { nodes: [lost(bench.clock.now())] });
-    await bench.pass(10_000);
-    bench.reported();
-    bench.change(quorate, { nodes: [buildNode('pve4')] });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    const fixture = await openNotificationFixture();
+    fixture.change(fourVotes, { nodes: [lost(builtAtMs)] });
+    await fixture.clock.advance(3_000);
+    fixture.change(quorate, { nodes: [buildNode('pve4')] });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
+    fixture.change(fourVotes, { nodes: [lost(fixture.clock.now())] });
+    await fixture.advance(10_000);
+    fixture.reported();
+    fixture.change(quorate, { nodes: [buildNode('pve4')] });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 });
 
@@ -487,10 +487,10 @@ describe('HA resource notifications', () => {
   const errorAdvice = [haResourceStateMessages.errorExplanation(), haResourceStateMessages.errorNextStep()];
 
   it('report the first error with a link to its guest, and later ones together after ten minutes', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({}, { resources: [inError(101)] });
-    await bench.pass(10_000);
-    const [first] = bench.reported();
+    const fixture = await openNotificationFixture();
+    fixture.change({}, { resources: [inError(101)] });
+    await fixture.advance(10_000);
+    const [first] = fixture.reported();
     assert.equal(
       first?.text,
       alarmNotification('prod', headline('vm:101 guest-101', guestAlarmMessages.inError()), ...errorAdvice),
@@ -500,15 +500,15 @@ describe('HA resource notifications', () => {
       command: 'proxbox.guest.open',
       argument: 'guest:c0.prod/101',
     });
-    bench.change({}, { resources: [102, 103, 104, 105].map(inError) });
-    await bench.pass(5 * minute);
-    assert.deepEqual(bench.texts(), []);
-    await bench.pass(6 * minute);
+    fixture.change({}, { resources: [102, 103, 104, 105].map(inError) });
+    await fixture.advance(5 * minute);
+    assert.deepEqual(fixture.texts(), []);
+    await fixture.advance(6 * minute);
     const names = firstNames(
       [102, 103, 104, 105].map((vmid) => `vm:${vmid} guest-${vmid}`),
       3,
     );
-    assert.deepEqual(bench.texts(), [
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         notificationMessages.severalGuests({ count: 4, condition: guestAlarmMessages.inError(), names }),
@@ -518,16 +518,16 @@ describe('HA resource notifications', () => {
   });
 
   it('report a resource only after three minutes in recovery', async () => {
-    const bench = await openNotificationFixture();
+    const fixture = await openNotificationFixture();
     const recovering = (vmid: number) =>
-      buildResource(vmid, { node: 'pve4', state: 'recovery', stateSinceMs: bench.clock.now() });
-    bench.change({}, { resources: [recovering(101), recovering(102)] });
-    await bench.pass(2 * minute);
-    bench.change({}, { resources: [buildResource(102, { node: 'pve1' })] });
-    await bench.pass(50_000);
-    assert.deepEqual(bench.texts(), []);
-    await bench.pass(20_000);
-    assert.deepEqual(bench.texts(), [
+      buildResource(vmid, { node: 'pve4', state: 'recovery', stateSinceMs: fixture.clock.now() });
+    fixture.change({}, { resources: [recovering(101), recovering(102)] });
+    await fixture.advance(2 * minute);
+    fixture.change({}, { resources: [buildResource(102, { node: 'pve1' })] });
+    await fixture.advance(50_000);
+    assert.deepEqual(fixture.texts(), []);
+    await fixture.advance(20_000);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         headline('vm:101 guest-101', guestAlarmMessages.noEligibleNode()),
@@ -538,43 +538,43 @@ describe('HA resource notifications', () => {
   });
 
   it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
-    const bench = await openNotificationFixture({
+    const fixture = await openNotificationFixture({
       records: { resources: [inError(101)], guests: [buildGuest(101)] },
       cluster: { sections: { haStatus: { state: 'never' } } },
     });
-    await bench.pass(minute);
-    bench.change({ sections: { haStatus: { state: 'read' } } }, { resources: [inError(102)] });
-    await bench.pass(minute);
-    bench.change({ sections: { haStatus: { state: 'failed' } } });
-    await bench.pass(minute);
-    bench.change({ sections: { haStatus: { state: 'read' } } });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
-    bench.change({}, { resources: [inError(103)] });
-    await bench.pass(minute);
-    assert.equal(bench.reported().length, 1);
+    await fixture.advance(minute);
+    fixture.change({ sections: { haStatus: { state: 'read' } } }, { resources: [inError(102)] });
+    await fixture.advance(minute);
+    fixture.change({ sections: { haStatus: { state: 'failed' } } });
+    await fixture.advance(minute);
+    fixture.change({ sections: { haStatus: { state: 'read' } } });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
+    fixture.change({}, { resources: [inError(103)] });
+    await fixture.advance(minute);
+    assert.equal(fixture.reported().length, 1);
   });
 
   it('report a resource again after it was removed and added', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({}, { resources: [inError(101)] });
-    await bench.pass(10_000);
-    bench.reported();
-    bench.change({}, {}, ['ha:prod/vm:101']);
-    await bench.pass(20 * minute);
-    bench.change({}, { resources: [inError(101)] });
-    await bench.pass(minute);
-    assert.equal(bench.reported().length, 1);
+    const fixture = await openNotificationFixture();
+    fixture.change({}, { resources: [inError(101)] });
+    await fixture.advance(10_000);
+    fixture.reported();
+    fixture.change({}, {}, ['ha:prod/vm:101']);
+    await fixture.advance(20 * minute);
+    fixture.change({}, { resources: [inError(101)] });
+    await fixture.advance(minute);
+    assert.equal(fixture.reported().length, 1);
   });
 });
 
 describe('HA stack notifications', () => {
   it('report an unresponsive master once', async () => {
-    const bench = await openNotificationFixture();
-    const timestampS = bench.clock.now() / 1000 - 30;
-    bench.change({ master: buildMaster({ state: 'silent', timestampS }) });
-    await bench.pass(10 * minute);
-    assert.deepEqual(bench.texts(), [
+    const fixture = await openNotificationFixture();
+    const timestampS = fixture.clock.now() / 1000 - 30;
+    fixture.change({ master: buildMaster({ state: 'silent', timestampS }) });
+    await fixture.advance(10 * minute);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         headline(null, haAlarmMessages.masterUnresponsive(), haAlarmMessages.masterUnresponsiveImpact()),
@@ -584,22 +584,22 @@ describe('HA stack notifications', () => {
     ]);
     const drifting = await openNotificationFixture();
     drifting.change({ master: buildMaster({ state: 'clockDrift' }) });
-    await drifting.pass(minute);
+    await drifting.advance(minute);
     drifting.change({ master: buildMaster({ state: 'unknown' }) });
-    await drifting.pass(minute);
+    await drifting.advance(minute);
     assert.deepEqual(drifting.texts(), []);
   });
 
   it('report that HA is disarmed, with a reminder after 30 minutes', async () => {
-    const bench = await openNotificationFixture();
+    const fixture = await openNotificationFixture();
     const disarmed = () => ({
-      fencing: buildFencing({ state: 'disarmed', resourceMode: 'freeze', sinceMs: bench.clock.now() }),
+      fencing: buildFencing({ state: 'disarmed', resourceMode: 'freeze', sinceMs: fixture.clock.now() }),
     });
     const noFailover = haAlarmMessages.noFailover({ count: 9 });
     const nextStep = stateMessages.armHaAfterMaintenance();
-    bench.change(disarmed());
-    await bench.pass(20 * minute);
-    assert.deepEqual(bench.texts(), [
+    fixture.change(disarmed());
+    await fixture.advance(20 * minute);
+    assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         headline(null, haAlarmMessages.disarmed(), noFailover),
@@ -607,34 +607,34 @@ describe('HA stack notifications', () => {
         nextStep,
       ),
     ]);
-    await bench.pass(20 * minute);
-    assert.deepEqual(bench.texts(), [
+    await fixture.advance(20 * minute);
+    assert.deepEqual(fixture.texts(), [
       notificationMessages.reminder({
         cluster: 'prod',
         headline: headline(null, haAlarmMessages.disarmed(), noFailover, 30 * minute),
         nextStep,
       }),
     ]);
-    bench.change({ fencing: buildFencing() });
-    await bench.pass(minute);
-    bench.change({ fencing: buildFencing({ state: 'notOffered' }) });
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
+    fixture.change({ fencing: buildFencing() });
+    await fixture.advance(minute);
+    fixture.change({ fencing: buildFencing({ state: 'notOffered' }) });
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
   });
 });
 
 describe('notification monitor', () => {
   it('reports the unreachable clusters of one server together', async () => {
-    const bench = await openNotificationFixture();
-    await bench.pass(minute);
-    bench.connections.c0?.change({
-      clusters: [buildCluster('lab', { freshness: { lastSuccessMs: bench.clock.now() } })],
+    const fixture = await openNotificationFixture();
+    await fixture.advance(minute);
+    fixture.connections.c0?.change({
+      clusters: [buildCluster('lab', { freshness: { lastSuccessMs: fixture.clock.now() } })],
     });
-    await bench.pass(10_000);
-    bench.unread.add('c0');
-    bench.connections.c0?.setState(notRead);
-    await bench.pass(5 * minute);
-    const [reported, ...none] = bench.texts();
+    await fixture.advance(10_000);
+    fixture.unread.add('c0');
+    fixture.connections.c0?.setState(notRead);
+    await fixture.advance(5 * minute);
+    const [reported, ...none] = fixture.texts();
     assert.match(
       reported ?? '',
       messagePattern(notificationMessages.alarm, {
@@ -646,18 +646,18 @@ describe('notification monitor', () => {
   });
 
   it('treats a connection that is removed and added again as new', async () => {
-    const bench = await openNotificationFixture();
-    const connection = bench.connections.c0;
+    const fixture = await openNotificationFixture();
+    const connection = fixture.connections.c0;
     assert.ok(connection !== undefined);
     const entry = { id: 'c0', name: 'c0', kind: 'aggregator', tls: null, connection } as const;
-    await bench.pass(minute);
-    bench.model.setConnections([]);
-    bench.change(lostQuorum);
-    await bench.pass(minute);
-    bench.model.setConnections([entry]);
-    await bench.pass(minute);
-    assert.deepEqual(bench.texts(), []);
-    bench.close();
-    assert.equal(bench.clock.pendingTimers, 0);
+    await fixture.advance(minute);
+    fixture.model.setConnections([]);
+    fixture.change(lostQuorum);
+    await fixture.advance(minute);
+    fixture.model.setConnections([entry]);
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.texts(), []);
+    fixture.close();
+    assert.equal(fixture.clock.pendingTimers, 0);
   });
 });

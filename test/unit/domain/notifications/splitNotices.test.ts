@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
-import { buildLostNode, buildNode, buildView } from '../../../support/fleetBuilders.ts';
+import { buildOfflineNode, buildNode, buildQuorumView } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { openNotificationFixture } from './support.ts';
 
@@ -13,18 +13,18 @@ const recoveryPattern = inOrder(
 
 /** Opens a cluster whose node pve4 can be isolated. The partition and the offline node are reported separately. */
 async function openSplit() {
-  const bench = await openNotificationFixture();
-  await bench.pass(minute);
-  const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
+  const fixture = await openNotificationFixture();
+  await fixture.advance(minute);
+  const view = (node: string, quorate: boolean) => buildQuorumView(node, quorate, fixture.clock.now());
   return {
-    ...bench,
+    ...fixture,
     split: () =>
-      bench.change({ quorum: { state: 'split', views: [view('pve1', true), view('pve4', false)] } }),
-    lose: (node = 'pve4') => bench.change({}, { nodes: [buildLostNode(node, bench.clock.now())] }),
+      fixture.change({ quorum: { state: 'split', views: [view('pve1', true), view('pve4', false)] } }),
+    lose: (node = 'pve4') => fixture.change({}, { nodes: [buildOfflineNode(node, fixture.clock.now())] }),
     /** The watchdog resets the node, which then no longer reports its quorum status. */
-    reset: () => bench.change({ quorum: { state: 'quorate', views: [] } }),
-    heal: () => bench.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
-    transitions: () => bench.reported().map(({ transition: edge }) => edge),
+    reset: () => fixture.change({ quorum: { state: 'quorate', views: [] } }),
+    heal: () => fixture.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
+    transitions: () => fixture.reported().map(({ transition: edge }) => edge),
   };
 }
 
@@ -36,18 +36,18 @@ describe('network partition notifications', () => {
     ['lose', 'split', 20_000, 'nodeLost'],
   ] as const) {
     it(`are combined into one with the predicted recovery when "${second}" follows "${first}" after ${afterMs} ms`, async () => {
-      const bench = await openSplit();
-      bench[first]();
-      await bench.pass(afterMs);
-      bench[second]();
-      await bench.pass(15 * minute);
-      const notifications = bench.reported();
+      const fixture = await openSplit();
+      fixture[first]();
+      await fixture.advance(afterMs);
+      fixture[second]();
+      await fixture.advance(15 * minute);
+      const notifications = fixture.reported();
       assert.deepEqual(
         notifications.map((notification) => notification.transition),
         [edge],
       );
       assert.match(notifications[0]?.text ?? '', recoveryPattern);
-      bench.close();
+      fixture.close();
     });
   }
 
@@ -57,77 +57,77 @@ describe('network partition notifications', () => {
     [['quorum', 'node'], []],
   ] as const) {
     it(`report ${edges[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
-      const bench = await openSplit();
-      for (const kind of muted) bench.off.add(kind);
-      bench.split();
-      bench.lose();
-      await bench.pass(minute);
-      const notifications = bench.reported();
+      const fixture = await openSplit();
+      for (const kind of muted) fixture.off.add(kind);
+      fixture.split();
+      fixture.lose();
+      await fixture.advance(minute);
+      const notifications = fixture.reported();
       assert.deepEqual(
         notifications.map(({ transition: edge }) => edge),
         edges,
       );
       for (const { text } of notifications) assert.match(text, recoveryPattern);
-      bench.close();
+      fixture.close();
     });
   }
 
   it('are not repeated when the node resets and comes back isolated', async () => {
-    const bench = await openSplit();
-    bench.split();
-    bench.lose();
-    await bench.pass(minute);
-    const [notification] = bench.reported();
-    bench.reset();
-    await bench.pass(minute);
-    assert.equal(notification?.holds(), true);
-    bench.split();
-    await bench.pass(15 * minute);
-    bench.heal();
-    await bench.pass(15 * minute);
-    assert.deepEqual([notification.holds(), bench.texts()], [false, []]);
-    bench.close();
+    const fixture = await openSplit();
+    fixture.split();
+    fixture.lose();
+    await fixture.advance(minute);
+    const [notification] = fixture.reported();
+    fixture.reset();
+    await fixture.advance(minute);
+    assert.equal(notification?.isRelevant(), true);
+    fixture.split();
+    await fixture.advance(15 * minute);
+    fixture.heal();
+    await fixture.advance(15 * minute);
+    assert.deepEqual([notification.isRelevant(), fixture.texts()], [false, []]);
+    fixture.close();
   });
 
   it('report a partition without offline nodes, and then a node that goes offline', async () => {
-    const bench = await openSplit();
-    bench.split();
-    await bench.pass(minute);
-    assert.deepEqual(bench.transitions(), ['splitView']);
-    bench.lose();
-    await bench.pass(minute);
-    const [notification, ...none] = bench.reported();
+    const fixture = await openSplit();
+    fixture.split();
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.transitions(), ['splitView']);
+    fixture.lose();
+    await fixture.advance(minute);
+    const [notification, ...none] = fixture.reported();
     assert.deepEqual([notification?.transition, none], ['nodeLost', []]);
     assert.match(notification?.text ?? '', /pve4/);
-    bench.close();
+    fixture.close();
   });
 
   it('report a partition that follows the failure of another node', async () => {
-    const bench = await openSplit();
-    bench.lose('pve5');
-    await bench.pass(minute);
-    bench.split();
-    bench.lose();
-    await bench.pass(15 * minute);
+    const fixture = await openSplit();
+    fixture.lose('pve5');
+    await fixture.advance(minute);
+    fixture.split();
+    fixture.lose();
+    await fixture.advance(15 * minute);
     assert.deepEqual(
-      bench.reported().map(({ transition: edge }) => edge),
+      fixture.reported().map(({ transition: edge }) => edge),
       ['nodeLost', 'splitView'],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('do not report quorum as regained until the partition has ended', async () => {
-    const bench = await openSplit();
-    bench.change({ quorum: { state: 'notQuorate' } });
-    await bench.pass(10_000);
-    const [minority] = bench.reported();
-    bench.split();
-    bench.lose();
-    await bench.pass(minute);
-    assert.deepEqual([minority?.holds(), bench.reported().map(({ transition: edge }) => edge)], [false, ['splitView']]);
-    bench.heal();
-    await bench.pass(minute);
-    assert.deepEqual(bench.transitions(), ['quorumRegained']);
-    bench.close();
+    const fixture = await openSplit();
+    fixture.change({ quorum: { state: 'notQuorate' } });
+    await fixture.advance(10_000);
+    const [minority] = fixture.reported();
+    fixture.split();
+    fixture.lose();
+    await fixture.advance(minute);
+    assert.deepEqual([minority?.isRelevant(), fixture.reported().map(({ transition: edge }) => edge)], [false, ['splitView']]);
+    fixture.heal();
+    await fixture.advance(minute);
+    assert.deepEqual(fixture.transitions(), ['quorumRegained']);
+    fixture.close();
   });
 });

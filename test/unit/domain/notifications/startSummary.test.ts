@@ -8,7 +8,7 @@ import { scheduleStartupSummary } from '../../../../src/domain/notifications/sta
 import {
   buildCluster,
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   builtAtMs,
@@ -27,8 +27,8 @@ async function atStart(
   scheduleStartupSummary({
     model,
     clock,
-    settings: { isOn: () => over.isOn !== false },
-    isWatched: (id) => id === over.watched,
+    settings: { isEnabled: () => over.isOn !== false },
+    isPageVisible: (id) => id === over.watched,
     notify: (notification) => reported.push(notification),
   });
   await clock.advance(9_999);
@@ -65,7 +65,7 @@ describe('startup summary', () => {
   it('reports an offline node without its elapsed time', async () => {
     const [reported] = await atStart({
       clusters: [buildCluster()],
-      nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)],
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
       resources: [buildResource(101, { node: 'pve2' })],
     });
     assert.equal(

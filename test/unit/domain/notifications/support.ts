@@ -40,50 +40,50 @@ export async function openNotificationFixture({
     ...picture,
   };
   const five = { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 };
-  let over: ClusterOverrides = { ...first, quorum: { ...five, ...first.quorum } };
-  const bench = openModel(
-    Object.fromEntries(connections.map((id) => [id, { clusters: [buildCluster('prod', over)], ...records }])),
+  let overrides: ClusterOverrides = { ...first, quorum: { ...five, ...first.quorum } };
+  const fixture = openModel(
+    Object.fromEntries(connections.map((id) => [id, { clusters: [buildCluster('prod', overrides)], ...records }])),
   );
-  const { clock, model } = bench;
-  const unread = new Set<string>();
-  const off = new Set<NotificationKind>();
-  const watched = new Set<string>();
+  const { clock, model } = fixture;
+  const pausedConnections = new Set<string>();
+  const mutedKinds = new Set<NotificationKind>();
+  const visibleClusters = new Set<string>();
   const notifications: Notification[] = [];
   const predictions = new PredictionMonitor(model, clock);
-  const watch = new NotificationMonitor({
+  const monitor = new NotificationMonitor({
     model,
     clock,
-    settings: { isOn: (kind) => !off.has(kind), stuckAfterMs: 180_000, disarmReminderMs: 1_800_000 },
-    isWatched: (id) => watched.has(id),
+    settings: { isEnabled: (kind) => !mutedKinds.has(kind), stuckAfterMs: 180_000, disarmReminderMs: 1_800_000 },
+    isPageVisible: (id) => visibleClusters.has(id),
     notify: (notification) => notifications.push(notification),
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
     const nowMs = clock.now();
-    const read = { ...over, freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs, ...over.freshness } };
+    const read = { ...overrides, freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs, ...overrides.freshness } };
     for (const id of connections)
-      if (!unread.has(id))
-        bench.connections[id]?.change(
+      if (!pausedConnections.has(id))
+        fixture.connections[id]?.change(
           { clusters: [buildCluster('prod', read)], ...upserted },
           removed,
           nowMs,
         );
   };
   return {
-    ...bench,
-    watch,
+    ...fixture,
+    watch: monitor,
     /** Notification kinds that are turned off. */
-    off,
+    off: mutedKinds,
     /** Clusters whose page is visible. */
-    watched,
+    watched: visibleClusters,
     /** Connections that receive no updates. */
-    unread,
+    unread: pausedConnections,
     /** Changes the cluster and other records, as of now. */
     change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []): void {
-      over = { ...over, ...cluster, quorum: { ...over.quorum, ...cluster.quorum } };
+      overrides = { ...overrides, ...cluster, quorum: { ...overrides.quorum, ...cluster.quorum } };
       send(upserted, removed);
     },
     /** Advances the clock while polling the cluster every five seconds. */
-    async pass(ms: number): Promise<void> {
+    async advance(ms: number): Promise<void> {
       for (let left = ms; left > 0; left -= 5_000) {
         await clock.advance(Math.min(5_000, left));
         send({});
@@ -95,7 +95,7 @@ export async function openNotificationFixture({
     /** Returns the notifications since the last call. */
     reported: (): Notification[] => notifications.splice(0),
     close(): void {
-      watch.dispose();
+      monitor.dispose();
       predictions.dispose();
       model.dispose();
     },

@@ -13,9 +13,9 @@ const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 
 describe('backup, replication and storage notifications', () => {
   it('link to the log of a failed backup and to a full storage', async () => {
-    const bench = await openNotificationFixture();
-    const endMs = bench.clock.now();
-    bench.change(
+    const fixture = await openNotificationFixture();
+    const endMs = fixture.clock.now();
+    fixture.change(
       {
         failedBackups: [
           {
@@ -32,8 +32,8 @@ describe('backup, replication and storage notifications', () => {
       },
       { storages: [buildStorage('local-lvm', { usedRatio: 0.97 })] },
     );
-    await bench.pass(30_000);
-    const buttons = bench
+    await fixture.advance(30_000);
+    const buttons = fixture
       .reported()
       .flatMap(({ buttons: list }) => list.map(({ label, argument }) => [label, argument]));
     assert.deepEqual(
@@ -43,20 +43,20 @@ describe('backup, replication and storage notifications', () => {
         [alarmMessages.openStorage(), 'storage:c0.prod/local-lvm@pve1'],
       ],
     );
-    bench.close();
+    fixture.close();
   });
 
   it('list two full storages with their own usage and impact', async () => {
-    const bench = await openNotificationFixture();
+    const fixture = await openNotificationFixture();
     const ties = buildLocalResources({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
-    bench.change(
+    fixture.change(
       {},
       {
         storages: [buildStorage('fast', { usedRatio: 0.97 }), buildStorage('slow', { usedRatio: 0.91 })],
         guests: [buildGuest(101, { ties })],
       },
     );
-    await bench.pass(30_000);
+    await fixture.advance(30_000);
     const item = (storage: string, percent: string, impact: string) =>
       notificationMessages.withImpact({
         headline: headline(
@@ -66,23 +66,23 @@ describe('backup, replication and storage notifications', () => {
         impact,
       });
     assert.match(
-      bench.texts()[0] ?? '',
+      fixture.texts()[0] ?? '',
       notificationPattern(
         'prod',
         `${item('fast', '97%', capacityAlarmMessages.guestsAboutToStop({ count: 1 }))}, ${item('slow', '91%', capacityAlarmMessages.writesAtRisk())}`,
       ),
     );
-    bench.close();
+    fixture.close();
   });
 
   it('report a failed replication', async () => {
-    const bench = await openNotificationFixture();
-    bench.change({
+    const fixture = await openNotificationFixture();
+    fixture.change({
       failedReplications: [{ id: '101-0', vmid: 101, target: 'pve2', error: 'no route', lastSyncMs: null }],
     });
-    await bench.pass(10_000);
+    await fixture.advance(10_000);
     assert.match(
-      bench.texts()[0] ?? '',
+      fixture.texts()[0] ?? '',
       notificationPattern(
         'prod',
         headline(
@@ -93,6 +93,6 @@ describe('backup, replication and storage notifications', () => {
         inOrder(upkeepAlarmMessages.neverReplicated(), ''),
       ),
     );
-    bench.close();
+    fixture.close();
   });
 });

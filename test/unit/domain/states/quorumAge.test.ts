@@ -32,8 +32,8 @@ const unreachable = inOrder(
   /$/,
 );
 
-function read(over: ClusterOverrides) {
-  const { clock, model, connections } = openModel({ server: buildFleet('prod', over) });
+function read(overrides: ClusterOverrides) {
+  const { clock, model, connections } = openModel({ server: buildFleet('prod', overrides) });
   clock.sleep(180_000);
   const [entry] = model.clusters();
   assert.ok(entry !== undefined && connections.server !== undefined);

@@ -27,7 +27,7 @@ import {
   watchdogState,
 } from '../../../../src/domain/states/haStackStates.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
-import { isNodeLost, nodeState } from '../../../../src/domain/states/nodeStates.ts';
+import { isNodeOffline, nodeState } from '../../../../src/domain/states/nodeStates.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import {
   groupState,
@@ -46,7 +46,7 @@ import {
   buildFencing,
   buildGroup,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildMaster,
   buildNode,
@@ -60,7 +60,7 @@ import {
 const live: ConnectionState = { kind: 'live', via: 'stream', intervalMs: 5_000 };
 const view = (state: ConnectionState = live) => ({ state, clockOffsetMs: 0 });
 const read = { freshness: { lastSuccessMs: builtAtMs, consecutiveFailures: 0 } };
-const facts = { nowMs: builtAtMs, clockOffsetMs: 0, nodeLost: false };
+const context = { nowMs: builtAtMs, clockOffsetMs: 0, isNodeOffline: false };
 const codeAndTone = ({ code, tone }: StateView) => [code, tone];
 const notReported = stateMessages.notReported.code;
 
@@ -125,9 +125,9 @@ describe('quorum state', () => {
     ['unknown quorum', { state: 'unknown' }, messages.unknown(), 'unknown', 'question'],
     ['a standalone node', { state: 'standalone' }, messages.standalone(), 'off', 'server'],
   ];
-  for (const [title, over, label, tone, icon] of rows) {
+  for (const [title, overrides, label, tone, icon] of rows) {
     it(`describes ${title}`, () => {
-      const state = quorumState(buildQuorum(over), read);
+      const state = quorumState(buildQuorum(overrides), read);
       assert.deepEqual([state.label, state.tone, state.icon], [label, tone, icon]);
     });
   }
@@ -212,7 +212,7 @@ describe('missing or unrecognized data', () => {
     let good = 0;
     for (let round = 0; round < 20_000; round += 1) {
       const figures = [null, -2, 0, 1, 2, 3, 5];
-      const over: ClusterOverrides = {
+      const overrides: ClusterOverrides = {
         mode: pick(['cluster', 'standalone', 'undefined', 'unknown'] as const),
         freshness: {
           lastSuccessMs: pick([null, builtAtMs, builtAtMs - 30_000, builtAtMs - 120_000]),
@@ -236,7 +236,7 @@ describe('missing or unrecognized data', () => {
           resourceMode: pick([null, 'freeze', 'ignore', 'unknown'] as const),
         }),
       };
-      const cluster = buildCluster('prod', over);
+      const cluster = buildCluster('prod', overrides);
       const context = clusterContext(cluster, {
         connection: view(pick(connectionStates)),
         resources: 2,
@@ -266,29 +266,29 @@ describe('missing or unrecognized data', () => {
   it('is shown verbatim as an unknown state', () => {
     const words = ['started', 'recovery', 'error', 'ignore', 'brand-new', '', 'constructor', '__proto__'];
     for (const state of words) {
-      const resource = haResourceState(buildResource(101, { state }), facts);
-      const guest = guestState({ status: state, template: false }, { nodeLost: false });
+      const resource = haResourceState(buildResource(101, { state }), context);
+      const guest = guestState({ status: state, template: false }, { isNodeOffline: false });
       const node = nodeState(buildNode('pve1', { haState: state }), { resources: 1, clockOffsetMs: 0 });
       for (const shown of [resource, guest, node]) assert.notEqual(shown.tone, 'ok');
     }
     for (const raw of ['brand-new', 'constructor', '__proto__']) {
-      const shown = haResourceState(buildResource(101, { state: raw }), facts);
+      const shown = haResourceState(buildResource(101, { state: raw }), context);
       assert.deepEqual([shown.code, shown.params], [stateMessages.unrecognized.code, { state: raw }]);
       assert.deepEqual([shown.tone, shown.icon], ['unknown', 'question']);
-      assert.equal(guestState({ status: raw, template: false }, { nodeLost: false }).tone, 'unknown');
+      assert.equal(guestState({ status: raw, template: false }, { isNodeOffline: false }).tone, 'unknown');
     }
   });
 
   it('is shown as not reported if it is absent', () => {
-    assert.equal(haResourceState(buildResource(101, { state: null }), facts).code, notReported);
-    assert.equal(crmState(buildResource(101, { crmState: null }), facts).code, notReported);
-    assert.equal(guestState({ status: null, template: false }, { nodeLost: false }).code, notReported);
+    assert.equal(haResourceState(buildResource(101, { state: null }), context).code, notReported);
+    assert.equal(crmState(buildResource(101, { crmState: null }), context).code, notReported);
+    assert.equal(guestState({ status: null, template: false }, { isNodeOffline: false }).code, notReported);
     assert.equal(masterState(buildMaster({ state: 'unknown' })).code, notReported);
     assert.equal(watchdogState(null).code, notReported);
     assert.equal(tlsState(null).code, notReported);
     const silent = buildNode('pve1', { online: null, status: null, haState: null, lrm: null });
     assert.equal(nodeState(silent, { resources: 0, clockOffsetMs: 0 }).code, notReported);
-    assert.equal(isNodeLost(silent), null);
+    assert.equal(isNodeOffline(silent), null);
   });
 
   it('is shown as last known if it is stale', () => {
@@ -303,8 +303,8 @@ describe('missing or unrecognized data', () => {
 
 describe('freshness', () => {
   const messages = freshnessStateMessages;
-  const at = (ageMs: number, over: Partial<ReturnType<typeof buildCluster>['freshness']> = {}) =>
-    buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs - ageMs, ...over } });
+  const at = (ageMs: number, overrides: Partial<ReturnType<typeof buildCluster>['freshness']> = {}) =>
+    buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs - ageMs, ...overrides } });
 
   const rows: [string, number, ConnectionState, string, string, string][] = [
     ['15s on a stream', 15_000, live, messages.liveWithAge({ age: '15s' }), 'calm', 'circle-filled'],
@@ -433,16 +433,16 @@ describe('HA stack states', () => {
   });
 
   it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
-    const lrmFacts = { newestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0, haUsed: true };
+    const lrmFacts = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0, haUsed: true };
     const maintained = (ageS: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);
     assert.deepEqual(codeAndTone(maintained(31)), [messages.maintenancePoweredOff.code, 'held']);
     assert.equal(lrmState(buildLrm({ state: 'silent' }), lrmFacts).tone, 'fail');
-    const silent = (facts: object) =>
+    const silent = (context: object) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - 31 }), {
         ...lrmFacts,
-        ...facts,
+        ...context,
       });
     assert.deepEqual(
       [silent({ busy: 2 }), silent({ isOnline: true }), silent({ isOnline: false })].map(
@@ -457,7 +457,7 @@ describe('HA stack states', () => {
   });
 
   it('expect no LRM status if HA was never used', () => {
-    const missing = { newestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0 };
+    const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0 };
     assert.equal(lrmState(null, { ...missing, haUsed: true }).tone, 'unknown');
     assert.equal(lrmState(null, { ...missing, haUsed: false }).tone, 'off');
   });
@@ -468,7 +468,7 @@ describe('node state', () => {
   const node = { resources: 3, clockOffsetMs: 0 };
 
   it('is critical for an offline node, even without HA guests', () => {
-    const lost = buildLostNode('pve4', builtAtMs - 42_000);
+    const lost = buildOfflineNode('pve4', builtAtMs - 42_000);
     const shown = nodeState(lost, node);
     assert.deepEqual(
       [stateText(shown, builtAtMs, 'stopwatch'), shown.tone],
@@ -478,7 +478,7 @@ describe('node state', () => {
   });
 
   it('mentions the non-HA guests of an offline node', () => {
-    const lost = buildLostNode('pve4', builtAtMs - 42_000);
+    const lost = buildOfflineNode('pve4', builtAtMs - 42_000);
     assert.equal(
       nodeState(lost, { ...node, unmanaged: 2 }).explanation,
       messages.offlineWithUnmanagedExplanation({ count: 2 }),
@@ -503,11 +503,11 @@ describe('node state', () => {
     const back = buildNode('pve4', { haState: 'unknown' });
     const shown = nodeState(back, node);
     assert.deepEqual(codeAndTone(shown), [messages.rejoining.code, 'warn']);
-    assert.equal(isNodeLost(back), false);
-    assert.equal(isNodeLost(buildNode('pve4', { haState: 'unknown', online: null })), false);
+    assert.equal(isNodeOffline(back), false);
+    assert.equal(isNodeOffline(buildNode('pve4', { haState: 'unknown', online: null })), false);
     for (const status of ['offline', 'unknown', null])
-      assert.equal(isNodeLost(buildNode('pve4', { haState: 'unknown', online: null, status })), true);
-    assert.equal(isNodeLost(buildNode('pve4', { haState: 'unknown', online: false })), true);
+      assert.equal(isNodeOffline(buildNode('pve4', { haState: 'unknown', online: null, status })), true);
+    assert.equal(isNodeOffline(buildNode('pve4', { haState: 'unknown', online: false })), true);
   });
 
   it('covers fencing, maintenance and removal', () => {
@@ -530,7 +530,7 @@ describe('state of a draining node', () => {
   const words = (busy: number | null, online: boolean) =>
     nodeState(buildNode('pve4', { haState: 'maintenance', online }), {
       resources: 3,
-      busy,
+      pendingResources: busy,
       clockOffsetMs: 0,
     });
 
@@ -552,18 +552,18 @@ describe('state of a draining node', () => {
 
 describe('HA resource state', () => {
   const messages = haResourceStateMessages;
-  const word = (state: string, over = {}) => haResourceState(buildResource(101, { state, ...over }), facts);
+  const word = (state: string, overrides = {}) => haResourceState(buildResource(101, { state, ...overrides }), context);
 
   it('is "last seen" on an offline node, except for states that the HA manager sets', () => {
     const lost = (state: string) =>
-      haResourceState(buildResource(101, { state }), { ...facts, nodeLost: true });
+      haResourceState(buildResource(101, { state }), { ...context, isNodeOffline: true });
     assert.deepEqual(
       [lost('started').label, lost('started').tone],
       [stateMessages.lastSeen({ state: messages.started() }), 'unknown'],
     );
     assert.equal(lost('migrate').tone, 'unknown');
     for (const state of ['fence', 'recovery', 'error', 'freeze', 'disabled'])
-      assert.deepEqual(lost(state), haResourceState(buildResource(101, { state }), facts));
+      assert.deepEqual(lost(state), haResourceState(buildResource(101, { state }), context));
   });
 
   const rows: [string, { readonly code: string }, string][] = [
@@ -619,13 +619,13 @@ describe('guest state', () => {
   const messages = guestStateMessages;
   it('has different icons for VMs and containers', () => {
     const icon = (kind: 'qemu' | 'lxc', status: string) =>
-      guestState({ kind, status, template: false }, { nodeLost: false }).icon;
+      guestState({ kind, status, template: false }, { isNodeOffline: false }).icon;
     const icons = [icon('qemu', 'running'), icon('qemu', 'stopped'), icon('lxc', 'running')];
     assert.equal(new Set([...icons, icon('lxc', 'stopped')]).size, 4);
     assert.equal(icon('lxc', 'io-error'), icon('qemu', 'io-error'));
   });
 
-  const word = (status: string, nodeLost = false) => guestState({ status, template: false }, { nodeLost });
+  const word = (status: string, nodeLost = false) => guestState({ status, template: false }, { isNodeOffline: nodeLost });
 
   it('is "last seen" on an offline node', () => {
     assert.deepEqual(
@@ -690,7 +690,7 @@ describe('rule and group states', () => {
   });
 
   it('cover infeasible, disabled, migrated and unknown rules', () => {
-    const words = (over: Parameters<typeof buildRule>[1]) => ruleState(buildRule('r', over));
+    const words = (overrides: Parameters<typeof buildRule>[1]) => ruleState(buildRule('r', overrides));
     assert.equal(words({ disabled: true }).tone, 'off');
     assert.deepEqual(
       [words({ errors: { resources: ['too few'] } }).code, words({ errors: { resources: [] } }).tone],

@@ -74,7 +74,7 @@ describe('rows of the Activity view', () => {
 
   it('use the display names of clusters in runs and in the journal', () => {
     const snapshot = snapshotWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
-    const [row, journal] = activityRows([{ ...snapshot, nameCluster: (key) => `${key} (demo)` }], () => nowMs);
+    const [row, journal] = activityRows([{ ...snapshot, clusterNameOf: (key) => `${key} (demo)` }], () => nowMs);
     assert.equal(row?.label, activityMessages.applyRun({ count: 0, cluster: 'lab (demo)' }));
     assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
   });

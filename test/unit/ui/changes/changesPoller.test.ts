@@ -30,7 +30,7 @@ class FakeServer {
       runs: () => Promise.resolve({ rows: [], nextBefore: null }),
       audit: () => Promise.resolve({ rows: [], nextBefore: null }),
     } as unknown as IntentClient;
-    return { id: 'api', name: 'prod-api', intent, nameCluster: (key: string) => key, isLive: this.isLive };
+    return { id: 'api', name: 'prod-api', intent, clusterNameOf: (key: string) => key, isLive: this.isLive };
   }
 }
 

@@ -74,7 +74,7 @@ export function snapshotWith(fields: Partial<ChangesSnapshot> = {}): ChangesSnap
   return {
     connectionId: 'api',
     connectionName: 'prod-api',
-    nameCluster: (key: string) => key,
+    clusterNameOf: (key: string) => key,
     me: meWith(),
     requests: [],
     runs: [],

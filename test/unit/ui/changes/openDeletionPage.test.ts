@@ -46,7 +46,7 @@ describe('an open approval request page', () => {
     } as unknown as IntentClient;
     poller = new ChangesPoller({
       clock,
-      connections: () => [{ nameCluster: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
+      connections: () => [{ clusterNameOf: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
     });
     const opened = openDeletionPage(
       aboutDeletion(address),

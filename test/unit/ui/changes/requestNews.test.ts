@@ -19,7 +19,7 @@ describe('notifications for approval requests', () => {
 
   beforeEach(() => {
     isOn = true;
-    notifier = new RequestNotifier({ isOn: () => isOn });
+    notifier = new RequestNotifier({ isEnabled: () => isOn });
   });
 
   it('announce a new request once, with a button that opens it', () => {
@@ -42,7 +42,7 @@ describe('notifications for approval requests', () => {
 
   it("use the cluster's display name", () => {
     const marked = (requests: readonly DeletionRequest[], me: Me) =>
-      notifier.check([snapshotWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
+      notifier.check([snapshotWith({ requests, me, clusterNameOf: (key) => `${key} (demo)` })])[0]?.text ?? '';
     marked([], meWith());
     const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
     assert.match(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
-import { taskAt } from '../../../../src/domain/model/taskAddress.ts';
+import { taskAddressOf } from '../../../../src/domain/model/taskAddress.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -95,12 +95,12 @@ describe('the log of a task', () => {
   });
 
   it('is addressed by its cluster, whatever characters the key contains', () => {
-    assert.deepEqual(taskAt('cluster:main.site/a.b', 'UPID:x'), {
+    assert.deepEqual(taskAddressOf('cluster:main.site/a.b', 'UPID:x'), {
       connectionId: 'main',
       cluster: 'site/a.b',
       upid: 'UPID:x',
     });
-    assert.equal(taskAt('guest:main.lab/105', 'UPID:x'), null);
+    assert.equal(taskAddressOf('guest:main.lab/105', 'UPID:x'), null);
   });
 
   it("is chosen from a run's running task, or else its latest", () => {
@@ -114,7 +114,7 @@ describe('the log of a task', () => {
   it('is listed newest first in the picker', () => {
     const runs = [run(['succeeded', upid('69200000')], ['succeeded', upid('69200010')])];
     assert.deepEqual(
-      knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
+      knownTasks({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
         ({ label }) => label,
       ),
       [141, 140].map((vmid) =>
@@ -133,7 +133,7 @@ describe('the log of a task', () => {
       deletionRequestSchema.parse({ ...asked, id, action }),
     );
     assert.deepEqual(
-      knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
+      knownTasks({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
         ({ label }) => label,
       ),
       [rollbackRequestMessages, destroyRequestMessages].map(({ command }) =>

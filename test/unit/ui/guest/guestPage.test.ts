@@ -28,7 +28,7 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   buildRule,
@@ -63,7 +63,7 @@ describe('guest page', () => {
   it('marks the metrics of a guest on an offline node as last known', () => {
     const lost = page(102, {
       ...buildFleet(),
-      nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs), buildNode('pve3')],
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
     });
     assert.match(
       lost.ha.sentence,
@@ -85,7 +85,7 @@ describe('guest page', () => {
     const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
     const lost = page(103, {
       ...buildFleet(),
-      nodes: [buildLostNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
+      nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
       guests: [buildGuest(103, { haManaged: 'notManaged', ...unread })],
     });
     assert.match(lost.ha.sentence, messagePattern(guestPageMessages.unmanagedNodeOffline, { node: 'pve1' }));

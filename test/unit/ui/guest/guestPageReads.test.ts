@@ -18,7 +18,7 @@ describe('polling of the guest page', () => {
       requests.push('detail');
       return buildDetail({ vmid: 101 });
     };
-    only(bench).answers = (path) => {
+    only(bench).responder = (path) => {
       requests.push(path.split('/').at(-1) ?? '');
       throw new Error('not now');
     };

@@ -9,7 +9,7 @@ import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMess
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { everyCluster } from '../../../../src/domain/fleet/clusterNames.ts';
+import { allClusters } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { isRejection } from '../../../../src/domain/states/freshnessStates.ts';
@@ -33,7 +33,7 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildNode,
   buildResource,
@@ -43,7 +43,7 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { type HaStatusChange, ShownHaStatus, type WholeHaStatus } from '../../../support/shownHaStatus.ts';
+import { type HaStatusChange, HaStatusHarness, type FullHaStatus } from '../../../support/shownHaStatus.ts';
 import {
   assertIncludes,
   assertStartsWith,
@@ -59,13 +59,13 @@ function page(
   records: Partial<FleetRecords>,
   selected = prod,
   over: Partial<ModelConnection> = {},
-): WholeHaStatus {
+): FullHaStatus {
   const { model } = openModel({ demo: records }, over);
-  return new ShownHaStatus(model, selected).whole(builtAtMs);
+  return new HaStatusHarness(model, selected).whole(builtAtMs);
 }
 
 /** Finds a banner by the suffix of its id, or an alarm banner by its kind. */
-function banner(model: WholeHaStatus, part: string): Banner {
+function banner(model: FullHaStatus, part: string): Banner {
   const found = model.header.banners.find(({ id }) => id.endsWith(part) || id.startsWith(`${part} `));
   assert.ok(
     found !== undefined,
@@ -76,7 +76,7 @@ function banner(model: WholeHaStatus, part: string): Banner {
 
 const bannerText = (found: Banner): string => [found.what, found.why, found.next].join(' ');
 const cell = (row: TableRow | undefined, column: string): Cell | undefined => row?.cells[column];
-const row = (model: WholeHaStatus, table: keyof WholeHaStatus['tables'], id: string): TableRow | undefined =>
+const row = (model: FullHaStatus, table: keyof FullHaStatus['tables'], id: string): TableRow | undefined =>
   model.tables[table].rows.find((candidate) => candidate.id === id);
 
 const unknown = commonMessages.unknown();
@@ -122,7 +122,7 @@ describe('HA status page', () => {
   });
 
   it('shows the LRM state of an offline node as last known', () => {
-    const lost = { ...buildLostNode('pve2', builtAtMs), lrm: buildLrm() };
+    const lost = { ...buildOfflineNode('pve2', builtAtMs), lrm: buildLrm() };
     const model = page({ ...buildFleet(), nodes: [buildNode('pve1'), lost] });
     const { text, tone } = cell(row(model, 'nodes', 'node:demo.prod/pve2'), 'lrm') ?? {};
     assert.deepEqual([text, tone], [stateMessages.lastKnown({ state: lrmActive }), 'unknown']);
@@ -162,7 +162,7 @@ describe('HA status page', () => {
   it('shows the watchdog and guests of an offline node as unknown', () => {
     const model = page({
       ...buildFleet(),
-      nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)],
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 42_000)],
     });
     const lost = row(model, 'nodes', 'node:demo.prod/pve2');
     assert.deepEqual(
@@ -257,7 +257,7 @@ describe('HA status page', () => {
   it('shows the guests that a node failure would leave down, and links to What If', () => {
     const { model } = openModel({ demo: buildFleet() });
     const card = () =>
-      new ShownHaStatus(model, prod)
+      new HaStatusHarness(model, prod)
         .whole(builtAtMs)
         .header.cardGroups[0]?.cards.find(({ id }) => id === 'survival');
     const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
@@ -269,7 +269,7 @@ describe('HA status page', () => {
       ...stateView(label, 'warn', 'warning', ''),
       badge,
       shortBadge: badge,
-      stranded,
+      details: stranded,
     });
     assert.deepEqual(
       [card()?.state.label, card()?.facts.map(({ value }) => value), card()?.buttons?.[0]?.action],
@@ -284,7 +284,7 @@ describe('HA status page', () => {
   });
 
   it('shows one row of cards per cluster when it shows several', () => {
-    const model = page(joinFleets(buildFleet('prod'), buildFleet('lab')), everyCluster);
+    const model = page(joinFleets(buildFleet('prod'), buildFleet('lab')), allClusters);
     assert.deepEqual(
       model.header.cardGroups.map(({ name, cards }) => [name, cards.map(({ id }) => id).join()]),
       [
@@ -300,8 +300,8 @@ describe('HA status page', () => {
       nodes: [
         buildNode('pve1', { lrm: buildLrm({ state: 'disarmed' }) }),
         buildNode('pve2', { lrm: buildLrm({ state: 'disarmed' }) }),
-        buildLostNode('pve3', builtAtMs),
-        buildLostNode('pve4', builtAtMs),
+        buildOfflineNode('pve3', builtAtMs),
+        buildOfflineNode('pve4', builtAtMs),
       ],
     });
     assert.deepEqual(
@@ -329,7 +329,7 @@ describe('HA status page', () => {
         `${bannerMessages.allClear()} ${bannerMessages.warnings()} ${bannerMessages.warningList({ warnings })}`,
       ],
     );
-    const lost = page({ ...paused, nodes: [buildNode('pve1'), buildLostNode('pve3', builtAtMs)] });
+    const lost = page({ ...paused, nodes: [buildNode('pve1'), buildOfflineNode('pve3', builtAtMs)] });
     assert.deepEqual(
       lost.header.banners.map(({ what }) => what),
       [offlineHeadline('pve3', 0), bannerMessages.warnings()],
@@ -370,7 +370,7 @@ describe('HA status page', () => {
       demo: joinFleets(buildFleet('prod'), buildFleet('lab')),
       other: buildFleet('prod'),
     });
-    const shown = new ShownHaStatus(model, everyCluster);
+    const shown = new HaStatusHarness(model, allClusters);
     const all = shown.whole(builtAtMs);
     assert.deepEqual(
       shown.page.build(builtAtMs).choices?.[0]?.options.map(({ label }) => label),
@@ -383,7 +383,7 @@ describe('HA status page', () => {
     assert.equal(all.header.cardGroups.length, 3);
     const ids = all.tables.resources.rows.map(({ id }) => id);
     assert.equal(new Set(ids).size, 6);
-    const single = new ShownHaStatus(model, prod).whole(builtAtMs);
+    const single = new HaStatusHarness(model, prod).whole(builtAtMs);
     assert.ok(!single.tables.resources.columns.some(({ id }) => id === 'cluster'));
     assert.equal(single.tables.resources.rows.length, 2);
   });
@@ -460,7 +460,7 @@ describe('banners of the HA status page', () => {
       const bench = openModel({ demo: buildFleet() });
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
       only(bench).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
-      const view = new ShownHaStatus(bench.model, prod).whole(builtAtMs);
+      const view = new HaStatusHarness(bench.model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
       for (const pattern of patterns) assert.match(bannerText(shown), pattern);
       assert.deepEqual(
@@ -495,7 +495,7 @@ describe('banners of the HA status page', () => {
   it('names the route that an outdated server lacks', () => {
     const bench = openModel({ demo: buildFleet() });
     only(bench).capabilities = { version: '0.0.10', fleet: false, ha: false };
-    const shown = banner(new ShownHaStatus(bench.model, prod).whole(builtAtMs), '/tooOld');
+    const shown = banner(new HaStatusHarness(bench.model, prod).whole(builtAtMs), '/tooOld');
     assert.equal(shown.what, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
     assert.equal(
       shown.why,
@@ -538,7 +538,7 @@ describe('banners of the HA status page', () => {
       nodes: [
         buildNode('pve1'),
         buildNode('pve2', { lrm: buildLrm({ state: 'maintenance' }) }),
-        buildLostNode('pve3', builtAtMs),
+        buildOfflineNode('pve3', builtAtMs),
       ],
     });
     const blockers = [
@@ -563,7 +563,7 @@ describe('banners of the HA status page', () => {
   it('reports stale data, duplicates, unparsable entries and failed sections', () => {
     const { clock, model } = openModel({ demo: buildFleet() });
     clock.sleep(120_000);
-    const stale = new ShownHaStatus(model, prod).whole(clock.now());
+    const stale = new HaStatusHarness(model, prod).whole(clock.now());
     assert.equal(banner(stale, 'unreachable').sinceMs, builtAtMs);
     assert.match(
       bannerText(banner(page(buildFleet('prod', { duplicateOf: 'lab' })), '/duplicate')),
@@ -593,10 +593,10 @@ describe('patches of the HA status page', () => {
   async function openView(
     records: Partial<FleetRecords>,
     selected = prod,
-  ): Promise<ModelBench & { view: ShownHaStatus; next: () => Promise<HaStatusChange | null> }> {
+  ): Promise<ModelBench & { view: HaStatusHarness; next: () => Promise<HaStatusChange | null> }> {
     const bench = openModel({ demo: records });
     await bench.clock.advance(300);
-    const view = new ShownHaStatus(bench.model, selected);
+    const view = new HaStatusHarness(bench.model, selected);
     view.whole(bench.clock.now());
     let last: HaStatusChange | null = null;
     bench.model.onDidChange(() => {
@@ -673,7 +673,7 @@ describe('a long table of the HA status page', () => {
     const { model } = openModel({
       demo: { ...buildFleet(), resources: [...many(2_500), buildResource(9_000, { state: 'error' })] },
     });
-    const view = new ShownHaStatus(model, prod);
+    const view = new HaStatusHarness(model, prod);
     const first = view.whole(builtAtMs);
     const { rows, awaited } = first.tables.resources;
     assert.equal(rows[0]?.id, 'ha:demo.prod/vm:9000');
@@ -688,7 +688,7 @@ describe('a long table of the HA status page', () => {
 
   it('omits a record that is removed while its row is pending', async () => {
     const bench = openModel({ demo: { ...buildFleet(), resources: many(1_000) } });
-    const view = new ShownHaStatus(bench.model, prod);
+    const view = new HaStatusHarness(bench.model, prod);
     view.whole(builtAtMs);
     const reported: (string | undefined)[] = [];
     bench.model.onDidChange(() => {
@@ -704,7 +704,7 @@ describe('a long table of the HA status page', () => {
 
   it('reports quorum loss immediately and then marks every row as last known', async () => {
     const bench = openModel({ demo: { ...buildFleet(), resources: many(2_500) } });
-    const view = new ShownHaStatus(bench.model, prod);
+    const view = new HaStatusHarness(bench.model, prod);
     view.whole(builtAtMs);
     view.rest(builtAtMs);
     const patches: (HaStatusChange | null)[] = [];

@@ -18,7 +18,7 @@ const guest = guestSchema.parse({
 describe('the checks before an operation', () => {
   const snapshot = (fields: object) => ({
     connectionName: 'Office',
-    nameCluster: (key: string) => key,
+    clusterNameOf: (key: string) => key,
     isOffered: true,
     me: meSchema.parse({
       ...{ permissions: ['view', 'operate_guests'], writes_enabled: true, writable_clusters: ['lab'] },
@@ -38,11 +38,11 @@ describe('the checks before an operation', () => {
       messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
     );
     assert.match(
-      checkWriteAccess({ ...snapshot({}), isOffered: false }, 'lab')?.sentence ?? '',
+      checkWriteAccess({ ...snapshot({}), supportsChanges: false }, 'lab')?.sentence ?? '',
       messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
     );
     assert.equal(
-      checkWriteAccess({ ...snapshot({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
+      checkWriteAccess({ ...snapshot({}), clusterNameOf: (key) => `${key} (demo)` }, 'prod')?.sentence,
       availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
     );
     assert.equal(checkWriteAccess(undefined, 'lab'), null, 'the server decides');

@@ -17,7 +17,7 @@ const snapshot = (fields: object = {}): ChangesSnapshot => ({
   ...{
     connectionId: 'demo',
     connectionName: 'Office',
-    nameCluster: (key: string) => key,
+    clusterNameOf: (key: string) => key,
     isOffered: true,
     readAtMs: 0,
     failure: null,

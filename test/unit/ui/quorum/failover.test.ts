@@ -4,7 +4,7 @@ import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   type Failover,
-  failoverFacts,
+  failoverCountdowns,
   failoverMarks,
   failoverOf,
 } from '../../../../src/domain/alarms/failover.ts';
@@ -19,7 +19,7 @@ import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages
 import {
   buildCluster,
   buildFencing,
-  buildLostNode,
+  buildOfflineNode,
   buildMaster,
   buildNode,
   buildResource,
@@ -27,7 +27,7 @@ import {
   builtAtMs,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
-import { ShownHaStatus } from '../../../support/shownHaStatus.ts';
+import { HaStatusHarness } from '../../../support/shownHaStatus.ts';
 import { assertIncludes, assertStartsWith, fencingIn, recoveryIn } from '../expectedTexts.ts';
 import { only, openModel } from '../support.ts';
 
@@ -41,7 +41,7 @@ function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> =
   const bench = openModel({
     c0: {
       clusters: [buildCluster('prod', { ...long, ...over })],
-      nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs), buildNode('pve3')],
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
       resources: [buildResource(101, { node: 'pve2' })],
       ...upserted,
     },
@@ -51,7 +51,7 @@ function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> =
     assert.ok(entry !== undefined);
     return failoverOf(bench.model, entry, nodeId);
   };
-  const facts = (atS: number): string[] => failoverFacts(failover() as Failover, builtAtMs + atS * 1000);
+  const facts = (atS: number): string[] => failoverCountdowns(failover() as Failover, builtAtMs + atS * 1000);
   return { ...bench, failover, facts };
 }
 
@@ -67,21 +67,21 @@ describe('the failover countdown of an offline node', () => {
     assert.deepEqual(reported(42_000), [fencingIn('18s'), recoveryIn('1m 18s')]);
     assert.deepEqual(reported(59_600), [fencingIn('1s'), recoveryIn('1m 1s')]);
     assert.deepEqual(reported(1e9), bothDue);
-    assert.equal(nextMark(marks, builtAtMs + 70_000)?.what, recoveryMessages.earliestRecovery());
+    assert.equal(nextMark(marks, builtAtMs + 70_000)?.event, recoveryMessages.earliestRecovery());
   });
 
   it('counts down only to recovery once fencing has started', () => {
-    const { facts } = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'fence' })] });
+    const { facts } = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { haState: 'fence' })] });
     assert.deepEqual(facts(70), [recoveryIn('50s')]);
   });
 
   it('shows an upper bound if the node was not seen online shortly before', () => {
     for (const lastOnlineMs of [null, builtAtMs - 60_000]) {
-      const { facts } = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { lastOnlineMs })] });
+      const { facts } = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { lastOnlineMs })] });
       assert.deepEqual(facts(42), [fencingIn('18s', 'latest')]);
       assert.deepEqual(facts(61), [fencingDue, recoveryIn('59s', 'latest')]);
     }
-    const unreported = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { lostSinceMs: null })] });
+    const unreported = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { lostSinceMs: null })] });
     assert.deepEqual(unreported.facts(42), [fencingIn('18s', 'latest')]);
   });
 
@@ -101,7 +101,7 @@ describe('the failover countdown of an offline node', () => {
     const ahead = buildSnapshot(
       {
         clusters: [buildCluster('prod', { freshness: { lastSuccessMs: serverMs } })],
-        nodes: [buildNode('pve1'), buildLostNode('pve2', serverMs - 42_000)],
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', serverMs - 42_000)],
         resources: [buildResource(101, { node: 'pve2' })],
       },
       { seq: 9, serverTimeMs: serverMs },
@@ -117,9 +117,9 @@ describe('the failover countdown of an offline node', () => {
     [
       'the node is in maintenance',
       {},
-      { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'maintenance' })] },
+      { nodes: [buildOfflineNode('pve2', builtAtMs, { haState: 'maintenance' })] },
     ],
-    ['the node was removed', {}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'gone' })] }],
+    ['the node was removed', {}, { nodes: [buildOfflineNode('pve2', builtAtMs, { haState: 'gone' })] }],
     ['the node has no HA resources', {}, { resources: [buildResource(101, { node: 'pve1' })] }],
     [
       'its resources are disabled',
@@ -186,16 +186,16 @@ describe('failover countdowns in the UI', () => {
       {
         nodes: [
           buildNode('pve1'),
-          buildLostNode('pve2', builtAtMs),
-          buildLostNode('pve3', builtAtMs - 30_000),
+          buildOfflineNode('pve2', builtAtMs),
+          buildOfflineNode('pve3', builtAtMs - 30_000),
         ],
         resources: [buildResource(101, { node: 'pve2' }), buildResource(102, { node: 'pve3' })],
       },
     );
-    const { tables } = new ShownHaStatus(bench.model, 'cluster:c0.prod').whole(builtAtMs);
+    const { tables } = new HaStatusHarness(bench.model, 'cluster:c0.prod').whole(builtAtMs);
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
-      cell?.marks?.map(({ what }) => what),
+      cell?.marks?.map(({ event: what }) => what),
       [recoveryMessages.fencing(), recoveryMessages.earliestRecovery()],
     );
     assert.deepEqual([cell?.text, cell?.sinceMs], [nodeStateMessages.offline(), undefined]);

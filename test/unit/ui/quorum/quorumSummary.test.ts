@@ -19,7 +19,7 @@ import {
   buildFencing,
   buildFleet,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   builtAtMs,
@@ -72,7 +72,7 @@ const acknowledgedPrefix = `$(bell-slash) ${statusBarMessages.acknowledged()} ·
 describe('quorum in the status bar', () => {
   const lost = {
     ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
-    nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)],
+    nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 42_000)],
   };
   const rows: [string, () => ReturnType<typeof summarize>, string, string][] = [
     [
@@ -434,7 +434,7 @@ describe('quorum in the status bar', () => {
     const error = buildError({ sinceMs: builtAtMs + 3_600_000 });
     const records = buildFleet('prod', { freshness: { lastSuccessMs: null, consecutiveFailures: 9, error } });
     const bench = openModel({ server: records });
-    only(bench).store.noteServerTime(builtAtMs + 3_720_000, builtAtMs);
+    only(bench).store.updateServerTime(builtAtMs + 3_720_000, builtAtMs);
     const summary = summarizeQuorum(bench.model, builtAtMs);
     assert.deepEqual(
       [summary.text, summary.background],

@@ -27,7 +27,7 @@ describe('searching by address', () => {
     const bench = openModel({ demo: fleet });
     let read = 1;
     const requests: unknown[] = [];
-    only(bench).answers = (path, query) => {
+    only(bench).responder = (path, query) => {
       requests.push([path, query]);
       const hits = read > 1 ? [{ cluster: 'prod', vmid: 101, address: '10.0.0.5' }] : [];
       return { hits, total: hits.length, guestsAsked: 1_200, guestsRead: read };

@@ -18,7 +18,7 @@ import {
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildFleet,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   buildResource,
   builtAtMs,
@@ -30,7 +30,7 @@ import { openModel } from '../support.ts';
 const { model } = openModel({
   demo: {
     ...buildFleet('prod'),
-    nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)],
+    nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 42_000)],
     resources: [buildResource(105, { name: 'db_[x]', state: 'error', node: 'pve2' })],
   },
 });

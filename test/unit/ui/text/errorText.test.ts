@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
-import { errorSentence, explainFleetError } from '../../../../src/domain/text/errorText.ts';
+import { formatFleetError, explainFleetError } from '../../../../src/domain/text/errorText.ts';
 import { buildError, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -19,11 +19,11 @@ describe('error text', () => {
           clusterName,
           connectionId: 'prod-api',
         });
-        assert.ok(text.who.startsWith(clusterName ?? 'prod-api'), text.who);
-        assert.notEqual(text.what, '');
-        assert.notEqual(text.next, '');
+        assert.ok(text.source.startsWith(clusterName ?? 'prod-api'), text.source);
+        assert.notEqual(text.summary, '');
+        assert.notEqual(text.nextStep, '');
         assert.ok(text.buttons.length >= 1 && text.buttons.length <= 2);
-        const sentence = errorSentence(error, { connectionName: 'prod-api', clusterName });
+        const sentence = formatFleetError(error, { connectionName: 'prod-api', clusterName });
         assert.doesNotMatch(sentence, /please|sorry|oops|simply|!|are you sure/i);
       }
     });
@@ -31,7 +31,7 @@ describe('error text', () => {
 
   it("includes a proxy's response", () => {
     const message = 'the proxy squid:3128 answered 403, and the direct way failed (ETIMEDOUT)';
-    const sentence = errorSentence(buildError({ code: 'unreachable', message }), { connectionName: 'a' });
+    const sentence = formatFleetError(buildError({ code: 'unreachable', message }), { connectionName: 'a' });
     assert.ok(sentence.includes(messages.details({ message })), sentence);
   });
 
@@ -56,7 +56,7 @@ describe('error text', () => {
         connectionName: 'a',
         connectionId: 'a',
         clusterName: 'lab',
-        hasServer,
+        isOnAggregator: hasServer,
       });
     for (const [code, expected] of [
       ['tlsUntrusted', messages.trustOnAggregator()],
@@ -65,23 +65,23 @@ describe('error text', () => {
       ['hostNotFound', messages.correctAddressOnAggregator()],
       ['unauthorized', messages.updateTokenOnAggregator()],
     ] as const) {
-      const { next, buttons } = text(code, true);
+      const { nextStep: next, buttons } = text(code, true);
       assert.equal(next, expected, code);
       assert.deepEqual(
         buttons.map(({ label }) => label),
         [messages.testConnectionButton(), messages.detailsButton()],
       );
-      assert.notEqual(text(code, false).next, expected, code);
+      assert.notEqual(text(code, false).nextStep, expected, code);
     }
   });
 
   it('does not repeat the address of a connection that is named after it', () => {
     const error = buildError({ code: 'tlsUntrusted' });
-    assert.equal(explainFleetError(error, { connectionName: '10.0.0.11' }).who, '10.0.0.11:8006');
+    assert.equal(explainFleetError(error, { connectionName: '10.0.0.11' }).source, '10.0.0.11:8006');
   });
 
   it('never offers to connect to Proxmox without HTTPS', () => {
-    const { next, buttons } = explainFleetError(buildError({ code: 'tlsToPlainPort' }), {
+    const { nextStep: next, buttons } = explainFleetError(buildError({ code: 'tlsToPlainPort' }), {
       connectionName: 'a',
       connectionId: 'a',
       clusterName: 'lab',
@@ -91,7 +91,7 @@ describe('error text', () => {
   });
 
   it('shows both fingerprints of a changed certificate and says that no key was sent', () => {
-    const text = errorSentence(
+    const text = formatFleetError(
       buildError({
         code: 'tlsFingerprintMismatch',
         expectedFingerprint: '3A:9F:00:11:22',
@@ -118,7 +118,7 @@ describe('error text', () => {
   });
 
   it('names the version that provides the HA routes', () => {
-    const text = errorSentence(buildError({ code: 'notOffered' }), {
+    const text = formatFleetError(buildError({ code: 'notOffered' }), {
       connectionName: 'prod-api',
       serverVersion: '0.0.10',
     });
@@ -139,18 +139,18 @@ describe('error text', () => {
       retryAtMs: builtAtMs + 41_000,
       dataFromMs: builtAtMs - 55_000,
     };
-    const rateLimited = errorSentence(buildError({ code: 'rateLimited' }), context);
+    const rateLimited = formatFleetError(buildError({ code: 'rateLimited' }), context);
     assert.match(rateLimited, messagePattern(messages.pollingResumes, { duration: '41s' }));
     assert.match(rateLimited, messagePattern(messages.dataAge, { age: '55s' }));
     assert.match(
-      errorSentence(buildError({ code: 'lockedOut' }), context),
+      formatFleetError(buildError({ code: 'lockedOut' }), context),
       messagePattern(messages.lockoutEnds, { duration: '41s' }),
     );
   });
 
   it('redacts, sanitizes and truncates the original message', () => {
     const message = `Bearer abc.def\u202e ${'x'.repeat(1_000)}`;
-    const { why } = explainFleetError(buildError({ code: 'httpError', message }), { connectionName: 'a' });
+    const { cause: why } = explainFleetError(buildError({ code: 'httpError', message }), { connectionName: 'a' });
     assert.ok(why !== null && !why.includes('abc.def') && !why.includes('\u202e'));
     assert.ok(why.length < 340);
   });

@@ -40,7 +40,7 @@ import {
   buildFleet,
   buildGroup,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildLrm,
   buildNode,
   buildResource,
@@ -163,7 +163,7 @@ describe('clusters tree', () => {
       `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), free('614 GiB'), treeMessages.shared())}`,
     ]);
     assert.equal(bench.tree.row('attention:demo.prod/storage/local-lvm@pve1')?.tone, 'warn');
-    only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
+    only(bench).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     await bench.clock.advance(300);
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
     assertIncludes(
@@ -203,7 +203,7 @@ describe('clusters tree', () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     const before = bench.tree.children('cat:demo.prod/resources');
     only(bench).change({
-      nodes: [buildLostNode('pve2', builtAtMs - 42_000)],
+      nodes: [buildOfflineNode('pve2', builtAtMs - 42_000)],
       resources: [buildResource(102, { node: 'pve2', state: 'error' })],
     });
     await bench.clock.advance(300);
@@ -289,7 +289,7 @@ describe('clusters tree', () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
-        nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)],
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
       },
     });
     const description = () => bench.tree.row('attention:demo.prod/node/pve2')?.description;
@@ -730,7 +730,7 @@ describe('clusters tree', () => {
 
   it('tags demo rows so that their menu offers the demo commands', async () => {
     const { tree } = await openTree(
-      { demo: { ...buildFleet('prod'), nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] } },
+      { demo: { ...buildFleet('prod'), nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] } },
       'demo',
     );
     assert.match(tree.row('node:demo.prod/pve1')?.contextValue ?? '', /^node\b.*\+demo(?!.*\+lost)/);
@@ -806,7 +806,7 @@ describe('tree updates', () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
-        nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs), buildNode('pve3')],
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
       },
     });
     unfold(bench.tree);
@@ -816,7 +816,7 @@ describe('tree updates', () => {
   });
 
   const troubles: Record<string, Partial<FleetRecords>> = {
-    'an offline node': { nodes: [buildLostNode('pve2', builtAtMs)] },
+    'an offline node': { nodes: [buildOfflineNode('pve2', builtAtMs)] },
     'a resource in error': { resources: [buildResource(101, { state: 'error' })] },
     'an unreachable cluster': {
       clusters: [buildCluster('prod', { freshness: { consecutiveFailures: 3, error: buildError() } })],
@@ -846,7 +846,7 @@ describe('tree updates', () => {
   it('show the duration of an outage longer than a day in hours', async () => {
     const lostAtMs = builtAtMs - 25 * 3_600_000;
     const { tree } = await openTree({
-      demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
+      demo: { ...buildFleet('prod'), nodes: [buildOfflineNode('pve2', lostAtMs)] },
     });
     assertStartsWith(tree.row('cluster:demo.prod')?.description, offlineHeadline('pve2', 1, { age: '25h' }));
   });

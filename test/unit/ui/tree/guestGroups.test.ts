@@ -15,7 +15,7 @@ import {
   buildCluster,
   buildFleet,
   buildGuest,
-  buildLostNode,
+  buildOfflineNode,
   buildNode,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
@@ -153,7 +153,7 @@ describe('guest groups in the tree', () => {
     const bench = openTree();
     bench.tree.guestGrouping = 'state';
     bench.groups();
-    only(bench).change({ nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] });
+    only(bench).change({ nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] });
     await bench.clock.advance(300);
     assert.deepEqual(bench.groups(), {
       [stateMessages.lastSeen({ state: stopped })]: ['102'],
