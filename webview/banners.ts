@@ -1,30 +1,30 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Banner } from '../src/contract/panels.ts';
 import { defaultTimedText } from '../src/contract/timedText.ts';
-import { drawButtons } from './button.ts';
-import { act } from './host.ts';
+import { renderButtons } from './button.ts';
+import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { toneIcon } from './stateBadge.ts';
 import { stopwatch, withAge } from './ticking.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
-const shownAtLeast = 2;
+const minVisibleBanners = 2;
 const maxVisibleBanners = 5;
 
 /** Renders the banners at the top of a page. Critical ones are shown first, and a button expands the rest. */
-export function drawBanners(
+export function renderBanners(
   banners: readonly Banner[],
   expanded: boolean,
   toggle: () => void,
 ): TemplateResult | typeof nothing {
   if (banners.length === 0) return nothing;
   const failing = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
-  const atOnce = Math.min(Math.max(failing, shownAtLeast), maxVisibleBanners);
-  const hidden = banners.length - atOnce;
+  const visibleCount = Math.min(Math.max(failing, minVisibleBanners), maxVisibleBanners);
+  const hidden = banners.length - visibleCount;
   const hasAlarms = banners.some(({ guests }) => guests !== undefined);
   return html`<section class="banners" aria-label=${hasAlarms ? webviewMessages.alarms() : webviewMessages.messages()}>
     ${hasAlarms ? html`<h2>${webviewMessages.alarms()}</h2>` : nothing}
-    ${(expanded ? banners : banners.slice(0, atOnce)).map(drawBanner)}
+    ${(expanded ? banners : banners.slice(0, visibleCount)).map(renderBanner)}
     ${
       hidden > 0
         ? html`<vscode-button appearance="secondary" aria-expanded=${expanded} @click=${toggle}>${expanded ? webviewMessages.showFewer() : webviewMessages.showMore({ count: hidden })}</vscode-button>`
@@ -33,7 +33,7 @@ export function drawBanners(
   </section>`;
 }
 
-function drawBanner({
+function renderBanner({
   tone,
   icon,
   what,
@@ -45,8 +45,8 @@ function drawBanner({
   buttons,
 }: Banner): TemplateResult {
   const links = (guests?.named ?? []).map(
-    ({ label, action }, at, { length }) =>
-      html`<span class="guest">${actionLink(label, () => act(action))}${at + 1 < length ? ',' : ''}</span> `,
+    ({ label, action }, index, { length }) =>
+      html`<span class="guest">${actionLink(label, () => sendAction(action))}${index + 1 < length ? ',' : ''}</span> `,
   );
   return html`<div class="banner edge-${tone}">
     ${toneIcon(icon, tone)}
@@ -54,6 +54,6 @@ function drawBanner({
       ${why === null ? nothing : html`<span>${why}</span>`}
       ${links.length === 0 ? nothing : html`<span>${webviewMessages.guestsLabel()} ${links}${guests?.more ? webviewMessages.moreGuests({ count: guests.more }) : ''}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
-    <div class="actions">${drawButtons(buttons)}</div>
+    <div class="actions">${renderButtons(buttons)}</div>
   </div>`;
 }

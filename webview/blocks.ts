@@ -1,11 +1,11 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import type { Block, ChoicesBlock, ListBlock, SectionBlock, TableChange } from '../src/contract/page.ts';
-import { drawButtons } from './button.ts';
-import { drawCards, drawFacts } from './cards.ts';
+import { renderButtons } from './button.ts';
+import { renderCards, renderFacts } from './cards.ts';
 import { heading } from './heading.ts';
-import { act } from './host.ts';
-import { drawLine } from './line.ts';
+import { sendAction } from './host.ts';
+import { renderLine } from './line.ts';
 import { chartKey, PercentChart } from './percentChart.ts';
 import { renderDiagram } from './picture.ts';
 import { rowContext } from './rowContext.ts';
@@ -19,42 +19,42 @@ customElements.define('strip-chart', StripChart);
 customElements.define('percent-chart', PercentChart);
 
 /** Renders one block. `level` is the level of its headings. */
-export function drawBlock(block: Block | TableChange, level = 2): TemplateResult {
+export function renderBlock(block: Block | TableChange, level = 2): TemplateResult {
   switch (block.kind) {
     case 'text':
-      return html`<p>${drawLine(block.line)}</p>`;
+      return html`<p>${renderLine(block.line)}</p>`;
     case 'lines': {
-      const items = block.lines.map((line) => html`<li>${drawLine(line)}</li>`);
+      const items = block.lines.map((line) => html`<li>${renderLine(line)}</li>`);
       return block.isNumbered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;
     }
     case 'buttons':
-      return html`<div class="buttons">${drawButtons(block.buttons)}</div>`;
+      return html`<div class="buttons">${renderButtons(block.buttons)}</div>`;
     case 'list':
-      return drawList(block);
+      return renderList(block);
     case 'table':
     case 'tableChange':
       return html`<live-table .block=${block}></live-table>`;
     case 'strips':
       return html`${chartLegend()}<strip-chart .block=${block}></strip-chart>`;
     case 'cards':
-      return drawCards(block, level);
+      return renderCards(block, level);
     case 'facts':
-      return drawFacts(block.facts);
+      return renderFacts(block.facts);
     case 'chart':
       return html`${chartKey(block)}<percent-chart aria-hidden="true" .block=${block}></percent-chart>`;
     case 'choices':
-      return drawChoices(block);
+      return renderChoices(block);
     case 'picture':
       return renderDiagram(block);
     case 'section':
-      return drawSection(block, level);
+      return renderSection(block, level);
   }
 }
 
-function drawSection(section: SectionBlock, level: number): TemplateResult {
+function renderSection(section: SectionBlock, level: number): TemplateResult {
   const { title, isTitleHidden, tone, isFolded, record, unfit, blocks } = section;
-  const head = heading(level, drawLine(title), isTitleHidden === true ? 'sr' : '');
-  const content = blocks.map((block) => drawBlock(block, level + 1));
+  const head = heading(level, renderLine(title), isTitleHidden === true ? 'sr' : '');
+  const content = blocks.map((block) => renderBlock(block, level + 1));
   const frame = tone === undefined ? '' : `framed edge-${tone}`;
   const context = record === undefined ? nothing : rowContext(record, { unfit });
   return isFolded === undefined
@@ -63,8 +63,8 @@ function drawSection(section: SectionBlock, level: number): TemplateResult {
 }
 
 /** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
-export function drawChoices({ name, legend, form, options }: ChoicesBlock): TemplateResult {
-  const choose = (value: string): void => act({ kind: 'input', name, value });
+export function renderChoices({ name, legend, form, options }: ChoicesBlock): TemplateResult {
+  const choose = (value: string): void => sendAction({ kind: 'input', name, value });
   if (form === 'list')
     return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
       <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {
@@ -80,7 +80,7 @@ export function drawChoices({ name, legend, form, options }: ChoicesBlock): Temp
   )}</fieldset>`;
 }
 
-function drawList({ caption, columns, rows }: ListBlock): TemplateResult {
+function renderList({ caption, columns, rows }: ListBlock): TemplateResult {
   return html`<table class="stacks">
     <caption class="sr">${caption}</caption>
     <thead><tr>${columns.map(({ title }) =>
@@ -89,10 +89,10 @@ function drawList({ caption, columns, rows }: ListBlock): TemplateResult {
     )}</tr></thead>
     <tbody>${rows.map(
       ({ tone, cells }) =>
-        html`<tr class=${tone === undefined ? '' : `edge-${tone}`}>${cells.map((cell, at) =>
-          at === 0
-            ? html`<th scope="row">${drawLine(cell)}</th>`
-            : html`<td data-title=${columns[at]?.isNeeded === true ? columns[at].title : nothing}>${drawLine(cell)}</td>`,
+        html`<tr class=${tone === undefined ? '' : `edge-${tone}`}>${cells.map((cell, index) =>
+          index === 0
+            ? html`<th scope="row">${renderLine(cell)}</th>`
+            : html`<td data-title=${columns[index]?.isNeeded === true ? columns[index].title : nothing}>${renderLine(cell)}</td>`,
         )}</tr>`,
     )}</tbody>
   </table>`;

@@ -1,20 +1,20 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { ActionButton } from '../src/contract/panels.ts';
-import { act } from './host.ts';
+import { sendAction } from './host.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /**
  * Renders a row of buttons. Adjacent buttons that are disabled for the same reason show it once, after the last of
  * them.
  */
-export function drawButtons(buttons: readonly ActionButton[]): TemplateResult[] {
-  return buttons.map((button, at) =>
-    drawButton(button, button.isReasonShown === true || button.off === buttons[at + 1]?.off),
+export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[] {
+  return buttons.map((button, index) =>
+    renderButton(button, button.isReasonShown === true || button.off === buttons[index + 1]?.off),
   );
 }
 
 /** Renders a button, followed by the reason if it is disabled. */
-function drawButton(
+function renderButton(
   { label, off = null, isMain, isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
@@ -23,6 +23,6 @@ function drawButton(
       detail: clicks,
     }: MouseEvent) => {
       // Ignore the second click of a double click. It could hit another button that has moved into this position.
-      if (off === null && clicks < 2) act(action);
+      if (off === null && clicks < 2) sendAction(action);
     }}>${label}</vscode-button>${off === null || isReasonShownElsewhere ? nothing : html`<span class="reason">${off}</span>`}</span>`;
 }

@@ -1,42 +1,42 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { CardsBlock } from '../src/contract/page.ts';
 import type { Card, Fact } from '../src/contract/panels.ts';
-import { drawButtons } from './button.ts';
+import { renderButtons } from './button.ts';
 import { heading } from './heading.ts';
-import { act } from './host.ts';
+import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
 
 /** Renders cards and their lists of labeled values. */
 
 /** Renders labels and values. A state gets its icon and age, and a value with an action becomes a link. */
-export function drawFacts(facts: readonly Fact[]): TemplateResult {
+export function renderFacts(facts: readonly Fact[]): TemplateResult {
   return html`<dl class="facts">${facts.map(
     (fact) =>
-      html`<div title=${fact.hint ?? ''}><dt>${fact.label}</dt><dd class=${fact.isCode === true ? 'mono' : ''}>${drawValue(fact)}</dd></div>`,
+      html`<div title=${fact.hint ?? ''}><dt>${fact.label}</dt><dd class=${fact.isCode === true ? 'mono' : ''}>${renderValue(fact)}</dd></div>`,
   )}</dl>`;
 }
 
-function drawValue({ value, state, action }: Fact): TemplateResult | string {
+function renderValue({ value, state, action }: Fact): TemplateResult | string {
   if (state !== undefined) {
     const { timedLabel: _, ...untimed } = state;
     return stateBadge({ ...untimed, label: value });
   }
-  return action === undefined ? value : actionLink(value, () => act(action));
+  return action === undefined ? value : actionLink(value, () => sendAction(action));
 }
 
 /** Renders a grid of cards. `level` is the heading level of their titles. */
-export function drawCards({ perRow, cards }: CardsBlock, level: number): TemplateResult {
-  return html`<div class="cards per-row-${perRow}">${cards.map((card) => drawCard(card, level))}</div>`;
+export function renderCards({ perRow, cards }: CardsBlock, level: number): TemplateResult {
+  return html`<div class="cards per-row-${perRow}">${cards.map((card) => renderCard(card, level))}</div>`;
 }
 
-function drawCard({ title, state, text, facts, buttons = [] }: Card, level: number): TemplateResult {
+function renderCard({ title, state, text, facts, buttons = [] }: Card, level: number): TemplateResult {
   return html`<div class=${state === undefined ? 'card' : `card edge-${state.tone}`}>
     ${heading(level, title)}
     ${state === undefined ? nothing : html`<p class="headline">${stateBadge(state)}</p>`}
     ${state?.nextStep == null ? nothing : html`<p class="next">${state.nextStep}</p>`}
     ${text === undefined ? nothing : html`<p>${text}</p>`}
-    ${drawFacts(facts)}
-    ${buttons.length === 0 ? nothing : html`<p class="buttons">${drawButtons(buttons)}</p>`}
+    ${renderFacts(facts)}
+    ${buttons.length === 0 ? nothing : html`<p class="buttons">${renderButtons(buttons)}</p>`}
   </div>`;
 }

@@ -5,13 +5,13 @@ import { webviewMessages } from './webviewMessages.ts';
 /** Messaging between a page and the extension host, and the page's persisted state. */
 
 /** The state that survives a reload: the page key and the table layouts, but never data. */
-interface PageMemory {
+interface PersistedState {
   readonly about: string;
   readonly layout: Readonly<Record<string, unknown>>;
 }
 
-const host = acquireVsCodeApi<PageMemory>();
-let memory: PageMemory = { about: '', layout: host.getState()?.layout ?? {} };
+const host = acquireVsCodeApi<PersistedState>();
+let state: PersistedState = { about: '', layout: host.getState()?.layout ?? {} };
 
 /** Sends a message to the extension. */
 export function send(message: FromPage): void {
@@ -19,22 +19,22 @@ export function send(message: FromPage): void {
 }
 
 /** Requests an action from the extension. */
-export function act(action: PageAction): void {
+export function sendAction(action: PageAction): void {
   send({ type: 'action', action });
 }
 
 /** Returns a table's saved layout. The caller must validate it, because another version may have written it. */
 export function loadLayout(id: string): unknown {
-  return memory.layout[id];
+  return state.layout[id];
 }
 
 /** Saves a table's layout. */
-export function keepLayout(id: string, layout: unknown): void {
-  remember({ ...memory, layout: { ...memory.layout, [id]: layout } });
+export function saveLayout(id: string, layout: unknown): void {
+  saveState({ ...state, layout: { ...state.layout, [id]: layout } });
 }
 
-function remember(next: PageMemory): void {
-  memory = next;
+function saveState(next: PersistedState): void {
+  state = next;
   host.setState(next);
 }
 
@@ -45,22 +45,22 @@ function remember(next: PageMemory): void {
 export function listen(show: (message: ToPage) => void): void {
   window.addEventListener('message', ({ data }: MessageEvent<ToPage | null>) => {
     if (data?.type !== 'show') return;
-    remember({ ...memory, about: data.about });
+    saveState({ ...state, about: data.about });
     try {
       show(data);
-      noteOld(false);
+      setStaleWarning(false);
     } catch (error) {
       send({ type: 'undrawn', why: String(error).slice(0, 400) });
-      noteOld(true);
+      setStaleWarning(true);
     }
   });
   send({ type: 'ready' });
 }
 
 /** Shows or removes the warning that the page is out of date. */
-function noteOld(isOld: boolean): void {
+function setStaleWarning(isStale: boolean): void {
   document.getElementById('old')?.remove();
-  if (!isOld) return;
+  if (!isStale) return;
   const notice = document.createElement('p');
   notice.id = 'old';
   notice.className = 'banner edge-unknown';

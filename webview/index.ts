@@ -1,11 +1,11 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { PageHead, ToPage } from '../src/contract/page.ts';
-import { drawBanners } from './banners.ts';
-import { drawBlock, drawChoices } from './blocks.ts';
-import { drawButtons } from './button.ts';
+import { renderBanners } from './banners.ts';
+import { renderBlock, renderChoices } from './blocks.ts';
+import { renderButtons } from './button.ts';
 import { listen, send } from './host.ts';
-import { drawLine } from './line.ts';
+import { renderLine } from './line.ts';
 import { skipLink } from './links.ts';
 import { rowContext } from './rowContext.ts';
 import { setHostClock, startTicking } from './ticking.ts';
@@ -31,7 +31,7 @@ render(
   app,
 );
 
-let areBannersUnfolded = false;
+let areBannersExpanded = false;
 let blocks: readonly ShownBlock[] = [];
 let isRequestPending = false;
 
@@ -48,7 +48,7 @@ function show(message: ToPage): void {
     html`${repeat(
       blocks,
       ({ id }) => id,
-      (block) => html`<div class="block" id=${block.id}>${drawBlock(block)}</div>`,
+      (block) => html`<div class="block" id=${block.id}>${renderBlock(block)}</div>`,
     )}`,
   );
   if (message.hasMore) requestMoreRows();
@@ -69,7 +69,7 @@ function draw(id: string, content: TemplateResult): void {
   if (root !== null) render(content, root);
 }
 
-function say(region: string, text: string): void {
+function announce(region: string, text: string): void {
   const element = document.getElementById(region);
   if (element !== null && element.textContent !== text) element.textContent = text;
 }
@@ -79,28 +79,28 @@ function showHead(head: PageHead): void {
   document.title = head.tab;
   if (record === undefined) delete document.body.dataset.vscodeContext;
   else document.body.dataset.vscodeContext = rowContext(record, { hasGuest: true, hasNode: true, unfit });
-  draw('head', drawHead(head));
+  draw('head', renderHead(head));
   // Screen readers announce critical banners immediately, and everything else politely.
-  const bad = head.banners.filter(({ tone }) => tone === 'fail');
-  say('alert', bad.flatMap(({ what, why }) => (why === null ? [what] : [what, why])).join('\n'));
-  say('status', head.summary);
+  const critical = head.banners.filter(({ tone }) => tone === 'fail');
+  announce('alert', critical.flatMap(({ what, why }) => (why === null ? [what] : [what, why])).join('\n'));
+  announce('status', head.summary);
 }
 
-function drawHead(head: PageHead): TemplateResult {
+function renderHead(head: PageHead): TemplateResult {
   const { title, subtitle, state, choices = [], buttons, banners } = head;
   return html`<header class="page-head">
       <h1>${title}</h1>
       <span class="subtitle">${subtitle}</span>
-      <span>${drawLine(state)}</span>
-      ${choices.map(drawChoices)}
+      <span>${renderLine(state)}</span>
+      ${choices.map(renderChoices)}
       <span class="spacer"></span>
-      ${drawButtons(buttons)}
+      ${renderButtons(buttons)}
     </header>
-    ${drawBanners(banners, areBannersUnfolded, () => {
-      areBannersUnfolded = !areBannersUnfolded;
-      draw('head', drawHead(head));
+    ${renderBanners(banners, areBannersExpanded, () => {
+      areBannersExpanded = !areBannersExpanded;
+      draw('head', renderHead(head));
     })}`;
 }
 
-startTicking((text) => say('marks', text));
+startTicking((text) => announce('marks', text));
 listen(show);

@@ -1,14 +1,14 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { clockText, dayText } from '../src/base/clockText.ts';
 import type { Line, Span } from '../src/contract/page.ts';
-import { act } from './host.ts';
+import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
 import { countdown, deadlineTimer, stopwatch } from './ticking.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
-export function drawLine(line: Line): TemplateResult | string {
+export function renderLine(line: Line): TemplateResult | string {
   return typeof line === 'string' ? line : html`${line.map(renderSpan)}`;
 }
 
@@ -28,7 +28,7 @@ function renderSpan(span: Span): TemplateResult | string {
   if ('link' in span)
     return actionLink(
       html`${span.link}${span.about === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.about })}</span>`}`,
-      () => act(span.action),
+      () => sendAction(span.action),
     );
   return html`<time datetime=${new Date(span.atMs).toISOString()}>${dayText(span.atMs)} ${clockText(span.atMs)}</time>`;
 }

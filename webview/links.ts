@@ -4,8 +4,8 @@ import { html, type TemplateResult } from 'lit';
  * Renders a link that runs an action. The click must not propagate, because VS Code would scroll to the top for the
  * "#" URL.
  */
-export function actionLink(content: unknown, press: () => void): TemplateResult {
-  return html`<a href="#" @click=${(event: Event) => take(event, press)}>${content}</a>`;
+export function actionLink(content: unknown, onClick: () => void): TemplateResult {
+  return html`<a href="#" @click=${(event: Event) => handleClick(event, onClick)}>${content}</a>`;
 }
 
 /**
@@ -18,11 +18,11 @@ export function skipLink(targetId: string, text: string): TemplateResult {
     const row = target?.querySelector<HTMLElement>('tr[tabindex="0"]');
     (row ?? target?.querySelector<HTMLElement>('summary, a, button') ?? target)?.focus();
   };
-  return html`<a class="skip" href=${`#${targetId}`} @click=${(event: Event) => take(event, skip)}>${text}</a>`;
+  return html`<a class="skip" href=${`#${targetId}`} @click=${(event: Event) => handleClick(event, skip)}>${text}</a>`;
 }
 
-function take(event: Event, press: () => void): void {
+function handleClick(event: Event, onClick: () => void): void {
   event.preventDefault();
   event.stopPropagation();
-  press();
+  onClick();
 }

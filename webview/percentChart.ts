@@ -20,7 +20,7 @@ const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
 /** Renders the chart's legend. */
 export function chartKey({ series }: ChartBlock): TemplateResult {
   return html`<p class="legend" aria-hidden="true">${series.map(
-    ({ label }, at) => html`<span class="key"><span class="line line-${at}"></span>${label}</span>`,
+    ({ label }, index) => html`<span class="key"><span class="line line-${index}"></span>${label}</span>`,
   )}</p>`;
 }
 
@@ -41,11 +41,11 @@ export class PercentChart extends HTMLElement {
     if (this.isConnected) this.#draw(false);
   }
 
-  #draw(isAnew: boolean): void {
+  #draw(recreate: boolean): void {
     if (this.#view === null) return;
     const { timesS, series } = this.#view;
     const data: uPlot.AlignedData = [[...timesS], ...series.map(({ percent }) => [...percent])];
-    if (this.#plot !== null && !isAnew) {
+    if (this.#plot !== null && !recreate) {
       this.#plot.setData(data);
       return;
     }
@@ -64,7 +64,7 @@ export class PercentChart extends HTMLElement {
     // Derive the grid color from the text, because high-contrast borders would overpower the lines.
     const grid = { stroke: `color-mix(in srgb, ${text} 25%, transparent)`, width: 1 };
     const axis = { stroke: text, grid, ticks: grid };
-    const points = { filter: lonePoints };
+    const points = { filter: isolatedPoints };
     return {
       width: this.#width(),
       height: heightPx,
@@ -77,11 +77,11 @@ export class PercentChart extends HTMLElement {
       ],
       series: [
         {},
-        ...series.map(({ label }, at) => ({
+        ...series.map(({ label }, index) => ({
           label,
-          stroke: color(colors[at] ?? '', text),
+          stroke: color(colors[index] ?? '', text),
           width: 1.5,
-          ...(at === 0 ? {} : { dash: [6, 3] }),
+          ...(index === 0 ? {} : { dash: [6, 3] }),
           spanGaps: false,
           points,
         })),
@@ -91,9 +91,9 @@ export class PercentChart extends HTMLElement {
 }
 
 /** Returns the points between two gaps. They have no line, so they are drawn as dots. */
-function lonePoints(plot: uPlot, series: number): number[] {
+function isolatedPoints(plot: uPlot, series: number): number[] {
   const values = plot.data[series] ?? [];
   return [...values.keys()].filter(
-    (at) => values[at] != null && values[at - 1] == null && values[at + 1] == null,
+    (index) => values[index] != null && values[index - 1] == null && values[index + 1] == null,
   );
 }

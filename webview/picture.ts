@@ -8,20 +8,20 @@ export function renderDiagram({ caption, columns }: DiagramBlock): TemplateResul
   return html`<ul class="sr" aria-label=${caption}>${columns.map(
     ({ title, state, note }) => html`<li>${title}: ${state.label}${note === '' ? '' : `, ${note}`}</li>`,
   )}</ul>
-    <div class="picture" aria-hidden="true">${columns.map(drawColumn)}</div>`;
+    <div class="picture" aria-hidden="true">${columns.map(renderColumn)}</div>`;
 }
 
-function drawColumn({ title, state, isGone, before, after, note }: DiagramColumn): TemplateResult {
+function renderColumn({ title, state, isGone, before, after, note }: DiagramColumn): TemplateResult {
   return html`<div class=${isGone ? 'gone-column' : ''}>
     <h3>${title}</h3>
     <p>${stateBadge(state)}</p>
-    <h4>${webviewMessages.before()}</h4>${drawCells(before)}
-    <h4>${webviewMessages.after()}</h4>${drawCells(after)}
+    <h4>${webviewMessages.before()}</h4>${renderCells(before)}
+    <h4>${webviewMessages.after()}</h4>${renderCells(after)}
     ${note === '' ? nothing : html`<p class="subtitle">${note}</p>`}
   </div>`;
 }
 
-function drawCells(cells: readonly DiagramCell[]): TemplateResult {
+function renderCells(cells: readonly DiagramCell[]): TemplateResult {
   return html`<ul>${cells.map(
     ({ label, state }) =>
       html`<li class="cell edge-${state.tone}" title=${`${state.label}. ${state.explanation}`}>${toneIcon(state.icon, state.tone)}<span>${label}</span></li>`,

@@ -1,7 +1,7 @@
 /** Builds the context that VS Code's context menu receives for an element of a page. */
 
 /** Properties of a record that determine its menu items. */
-export interface RowContextFacts {
+export interface RowContextOptions {
   /** The record has a guest page. */
   readonly hasGuest?: boolean;
   /** The record's node is known. */
@@ -18,15 +18,15 @@ export interface RowContextFacts {
  *
  * @param rowId the record's ID. Its prefix becomes `webviewSection`.
  */
-export function rowContext(rowId: string, facts: RowContextFacts): string {
+export function rowContext(rowId: string, options: RowContextOptions): string {
   return JSON.stringify({
     webviewSection: rowId.slice(0, rowId.indexOf(':')),
     rowId,
     connectionId: /:(.*?)\./s.exec(rowId)?.[1] ?? '',
-    hasGuest: facts.hasGuest === true,
-    hasNode: facts.hasNode === true,
-    unfit: facts.unfit ?? '',
-    preventDefaultContextMenuItems: facts.rowsOnly === true,
+    hasGuest: options.hasGuest === true,
+    hasNode: options.hasNode === true,
+    unfit: options.unfit ?? '',
+    preventDefaultContextMenuItems: options.rowsOnly === true,
   });
 }
 

@@ -2,7 +2,7 @@ import { html, render, svg, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { Strip, StripSegment, StripsBlock } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
-import { act } from './host.ts';
+import { sendAction } from './host.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** The `<strip-chart>` element, which shows states over time on the timeline page. */
@@ -20,8 +20,8 @@ const heights: Readonly<Record<Tone, number>> = {
   off: 3,
 };
 /** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */
-const letterPx = 6.5;
-const leastPx = 1.5;
+const charWidthPx = 6.5;
+const minBarWidthPx = 1.5;
 
 /**
  * Draws one strip per subject. It computes pixel positions instead of scaling the SVG, so that labels are not
@@ -69,7 +69,7 @@ export class StripChart extends HTMLElement {
       <span class="strip-label" title=${strip.label}>${
         action === null
           ? strip.label
-          : html`<button @click=${() => act(action)} title=${webviewMessages.showOnlyGuest()}>${strip.label}</button>`
+          : html`<button @click=${() => sendAction(action)} title=${webviewMessages.showOnlyGuest()}>${strip.label}</button>`
       }</span>
       <svg role="img" aria-label=${strip.text} width=${this.#width} height=${rowPx} viewBox=${`0 0 ${this.#width} ${rowPx}`}>
         ${view.marks.map(({ atMs }) => svg`<line class="grid" x1=${x(atMs)} x2=${x(atMs)} y1="0" y2=${rowPx}></line>`)}
@@ -82,9 +82,9 @@ export class StripChart extends HTMLElement {
 function bar(segment: StripSegment, x: (atMs: number) => number): TemplateResult {
   const height = heights[segment.tone];
   const left = x(segment.fromMs);
-  const width = Math.max(leastPx, x(segment.toMs) - left);
+  const width = Math.max(minBarWidthPx, x(segment.toMs) - left);
   const top = (rowPx - height) / 2;
-  const hasLabel = height >= 10 && width > segment.label.length * letterPx + 8;
+  const hasLabel = height >= 10 && width > segment.label.length * charWidthPx + 8;
   return svg`<g class="bar tone-${segment.tone}">
     <title>${segment.hint}</title>
     <rect x=${left} y=${top} width=${width} height=${height}></rect>
@@ -102,7 +102,7 @@ function axis(view: StripsBlock, x: (atMs: number) => number, width: number): Te
 
 /** Renders the chart's legend. */
 export function chartLegend(): TemplateResult {
-  const signs: readonly (readonly [Tone, string])[] = [
+  const entries: readonly (readonly [Tone, string])[] = [
     ['calm', webviewMessages.legendOk()],
     ['busy', webviewMessages.legendTransition()],
     ['held', webviewMessages.legendPlanned()],
@@ -111,7 +111,7 @@ export function chartLegend(): TemplateResult {
     ['unknown', webviewMessages.legendUnknown()],
     ['off', webviewMessages.legendOff()],
   ];
-  return html`<p class="legend" aria-hidden="true">${signs.map(
+  return html`<p class="legend" aria-hidden="true">${entries.map(
     ([tone, word]) =>
       html`<span class="key"><svg width="26" height=${rowPx} viewBox=${`0 0 26 ${rowPx}`}><g class="bar tone-${tone}"><rect x="0" y=${(rowPx - heights[tone]) / 2} width="26" height=${heights[tone]}></rect></g></svg>${word}</span>`,
   )}</p>`;

@@ -24,11 +24,11 @@ class TickingText extends HTMLElement {
 
   set read(read: () => string) {
     this.#read = read;
-    this.renew();
+    this.refresh();
   }
 
   /** Updates the text. Returns an announcement for screen readers, or `null` if there is none. */
-  renew(): string | null {
+  refresh(): string | null {
     const text = this.#read();
     if (text === this.textContent) return null;
     const shouldAnnounce = this.textContent !== '' && this.due?.words.includes(text) === true;
@@ -39,11 +39,11 @@ class TickingText extends HTMLElement {
 customElements.define('ticking-text', TickingText);
 
 /** Updates all timers every second, and calls `announce` when a deadline is reached. */
-export function startTicking(say: (text: string) => void): void {
+export function startTicking(announce: (text: string) => void): void {
   setInterval(() => {
     const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((each) => each.renew());
     const announcements = due.filter((text) => text !== null);
-    if (announcements.length > 0) say(announcements.join(' '));
+    if (announcements.length > 0) announce(announcements.join(' '));
   }, 1_000);
 }
 

@@ -23,7 +23,7 @@ export interface EmbeddedAggregator {
   /** Demo only: the most recently selected user, across windows and reloads. */
   readonly lastActor?: string;
   /** Demo only: stores the selected user. */
-  readonly noteActor?: (actor: string) => void;
+  readonly saveActor?: (actor: string) => void;
   /** Demo only: the simulator's admin endpoint. */
   readonly simulatorAdmin: { readonly url: string; readonly token: string } | null;
   /** Resolves when the process exits, for any reason. */
@@ -40,10 +40,10 @@ export interface AggregatorHostOptions {
 }
 
 /** Maximum startup time of a child process. */
-export const readyDeadlineMs = 20_000;
+export const readyTimeoutMs = 20_000;
 
 /** The aggregator finishes its runs after the window closes. This is slightly longer than its own shutdown limit. */
-const finishWithinMs = 31 * 60_000;
+const shutdownTimeoutMs = 31 * 60_000;
 
 const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() });
 
@@ -56,13 +56,13 @@ export async function startEmbeddedAggregator(
   actors: readonly [string, ...string[]],
   options: AggregatorHostOptions & { readonly finishesRuns?: boolean },
 ): Promise<EmbeddedAggregator> {
-  const identify = (actor: string): EmbeddedIdentity => ({
+  const createIdentity = (actor: string): EmbeddedIdentity => ({
     actor,
     apiKey: randomBytes(32).toString('hex'),
   });
   const [first, ...others] = actors;
-  const own = identify(first);
-  const rest = others.map(identify);
+  const primary = createIdentity(first);
+  const rest = others.map(createIdentity);
   const child = await startChildService({
     script: `${options.programFolder}/aggregator.js`,
     args: ['--embedded'],
@@ -71,15 +71,15 @@ export async function startEmbeddedAggregator(
         ...config,
         apiKeys: rest.map(({ actor, apiKey: key }) => ({ key, actor, permissions: [...permissions] })),
       },
-      apiKey: own.apiKey,
-      actor: own.actor,
+      apiKey: primary.apiKey,
+      actor: primary.actor,
       permissions,
       proxy: options.proxy,
     },
     logger: options.logger,
     label: 'aggregator',
-    readyDeadlineMs,
-    ...(options.finishesRuns === false ? {} : { politeEndMs: finishWithinMs }),
+    readyTimeoutMs,
+    ...(options.finishesRuns === false ? {} : { shutdownGraceMs: shutdownTimeoutMs }),
   });
   const ready = aggregatorReadySchema.safeParse(child.ready);
   if (!ready.success) {
@@ -88,7 +88,7 @@ export async function startEmbeddedAggregator(
   }
   return {
     url: ready.data.url,
-    identities: [own, ...rest],
+    identities: [primary, ...rest],
     simulatorAdmin: null,
     ended: child.ended,
     dispose: () => child.dispose(),

@@ -21,14 +21,14 @@ export interface ChildServiceOptions {
   readonly logger: Logger;
   /** Short name for logs and errors. */
   readonly label: string;
-  readonly readyDeadlineMs: number;
+  readonly readyTimeoutMs: number;
   /** Time to wait for the process to exit after its input is closed, before killing it. Default: 2 seconds. */
-  readonly politeEndMs?: number;
+  readonly shutdownGraceMs?: number;
   /** Set for a process that ignores the end of its input and decides for itself when to exit. */
   readonly outlivesParent?: boolean;
 }
 
-const usualEndMs = 2_000;
+const defaultShutdownGraceMs = 2_000;
 
 /**
  * Starts a child process with VS Code's Node.js runtime and waits for its ready line. The child exits when its
@@ -53,21 +53,21 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
   child.stdin.on('error', () => undefined);
   if (options.input !== undefined) child.stdin.write(`${JSON.stringify(options.input)}\n`);
   try {
-    const ready = await readyLine(child, options);
-    return { ready, ended, dispose: () => endChild(child, options) };
+    const ready = await waitForReadyLine(child, options);
+    return { ready, ended, dispose: () => stopChild(child, options) };
   } catch (error) {
-    endChild(child, options);
+    stopChild(child, options);
     throw error;
   }
 }
 
-function readyLine(child: ChildProcess, options: ChildServiceOptions): Promise<unknown> {
+function waitForReadyLine(child: ChildProcess, options: ChildServiceOptions): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const name = options.label;
     const fail = (message: string): void => reject(new Error(message));
     const deadline = setTimeout(
-      () => fail(childServiceMessages.startTimeout({ name, seconds: options.readyDeadlineMs / 1000 })),
-      options.readyDeadlineMs,
+      () => fail(childServiceMessages.startTimeout({ name, seconds: options.readyTimeoutMs / 1000 })),
+      options.readyTimeoutMs,
     );
     child.once('error', (error) => fail(childServiceMessages.spawnFailed({ name, reason: error.message })));
     child.once('close', (code, signal) =>
@@ -89,12 +89,12 @@ function readyLine(child: ChildProcess, options: ChildServiceOptions): Promise<u
   });
 }
 
-function endChild(child: ChildProcess, { politeEndMs = usualEndMs }: ChildServiceOptions): void {
+function stopChild(child: ChildProcess, { shutdownGraceMs = defaultShutdownGraceMs }: ChildServiceOptions): void {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.stdin?.end();
-  const force = setTimeout(() => child.kill('SIGKILL'), politeEndMs);
-  force.unref();
-  child.once('exit', () => clearTimeout(force));
+  const killTimer = setTimeout(() => child.kill('SIGKILL'), shutdownGraceMs);
+  killTimer.unref();
+  child.once('exit', () => clearTimeout(killTimer));
 }
 
 /** Returns the environment without the variables that would make the child an editor process or a debug target. */

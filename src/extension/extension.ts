@@ -4,20 +4,20 @@ import { allClusters } from '../domain/fleet/clusterNames.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { modelConnections } from './connections/modelConnections.ts';
-import { WriteFeature } from './deletion/writeFeature.ts';
+import { ChangesFeature } from './deletion/writeFeature.ts';
 import { FindingsFeature } from './findings/findingsFeature.ts';
 import { FailureToleranceFeature } from './foresight/survivalFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
 import { NetBoxFeature } from './inventory/netboxFeature.ts';
 import { NotificationFeature } from './notices/noticeFeature.ts';
 import { createServices, type Services } from './services.ts';
-import { SettingProblems } from './settings/settingProblems.ts';
-import { keepAcknowledgements } from './status/keptAcknowledgements.ts';
-import { QuorumItem } from './status/quorumItem.ts';
+import { SettingProblemReporter } from './settings/settingProblems.ts';
+import { persistAcknowledgements } from './status/keptAcknowledgements.ts';
+import { QuorumStatusBarItem } from './status/quorumItem.ts';
 import { FleetTreeView } from './trees/fleetTreeView.ts';
 import { registerRowDecorations } from './trees/rowDecorations.ts';
 import { openWalkthroughOnce } from './walkthrough.ts';
-import { ConsolePages } from './webviews/consolePages.ts';
+import { PageManager } from './webviews/consolePages.ts';
 
 /** Entry point of the VS Code extension. */
 
@@ -25,9 +25,9 @@ import { ConsolePages } from './webviews/consolePages.ts';
 export interface TestAccess {
   readonly services: Services;
   readonly treeView: FleetTreeView;
-  readonly quorumItem: QuorumItem;
+  readonly quorumItem: QuorumStatusBarItem;
   readonly intent: IntentFeature;
-  readonly write: WriteFeature;
+  readonly write: ChangesFeature;
   readonly netbox: NetBoxFeature;
   readonly secretStorage: vscode.SecretStorage;
   readonly logUri: vscode.Uri;
@@ -36,35 +36,35 @@ export interface TestAccess {
 
 /** Creates the services, views and commands and connects them. */
 export function activate(context: vscode.ExtensionContext): TestAccess | undefined {
-  const owned = new DisposableStore();
-  context.subscriptions.push(owned);
-  const services = owned.add(createServices(context));
+  const disposables = new DisposableStore();
+  context.subscriptions.push(disposables);
+  const services = disposables.add(createServices(context));
   restoreGuestGrouping(services);
-  owned.add(keepAcknowledgements(services));
-  const need = (): Disposable => services.registry.need();
-  owned.add(registerRowDecorations());
-  const treeView = owned.add(new FleetTreeView(services.tree, services.onDidChangeFilter.event, need));
-  const quorumItem = owned.add(new QuorumItem(services.model, need));
-  const pages: ConsolePages = owned.add(
-    new ConsolePages(services, {
+  disposables.add(persistAcknowledgements(services));
+  const acquireData = (): Disposable => services.registry.acquireData();
+  disposables.add(registerRowDecorations());
+  const treeView = disposables.add(new FleetTreeView(services.tree, services.onDidChangeFilter.event, acquireData));
+  const quorumItem = disposables.add(new QuorumStatusBarItem(services.model, acquireData));
+  const pages: PageManager = disposables.add(
+    new PageManager(services, {
       poller: async () => (await write.load()).poller,
       netbox: async () => (await netbox.load()).poller,
-      plans: async (about) => (await intent.load()).documents.planSources(about),
+      plans: async (pageKey) => (await intent.load()).documents.planSources(pageKey),
     }),
   );
-  const intent = owned.add(new IntentFeature(services, pages));
-  const write = owned.add(new WriteFeature(services));
-  const netbox = owned.add(new NetBoxFeature(services));
-  owned.add(new FailureToleranceFeature(services));
-  owned.add(new NotificationFeature(services, (clusterId) => isWatching(pages, clusterId)));
-  owned.add(new FindingsFeature(services));
-  owned.add(registerCommands(services, { pages, treeView, intent, write, netbox }));
-  const problems = new SettingProblems(services.logger);
+  const intent = disposables.add(new IntentFeature(services, pages));
+  const write = disposables.add(new ChangesFeature(services));
+  const netbox = disposables.add(new NetBoxFeature(services));
+  disposables.add(new FailureToleranceFeature(services));
+  disposables.add(new NotificationFeature(services, (clusterId) => isWatching(pages, clusterId)));
+  disposables.add(new FindingsFeature(services));
+  disposables.add(registerCommands(services, { pages, treeView, intent, write, netbox }));
+  const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
     applyConnections(services);
     problems.report(services.registry.problems);
   };
-  owned.add(services.registry.onDidChange(apply));
+  disposables.add(services.registry.onDidChange(apply));
   services.registry.ready.catch((error: unknown) =>
     services.logger.error('Failed to load the connections', { error }),
   );
@@ -87,9 +87,9 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
 }
 
 /** Returns whether the user is currently viewing the HA status page of this cluster. */
-function isWatching(pages: ConsolePages, clusterId: string): boolean {
-  const about = vscode.window.state.focused ? pages.activeAbout('proxbox.haStatus') : undefined;
-  return about === clusterId || about === allClusters;
+function isWatching(pages: PageManager, clusterId: string): boolean {
+  const pageKey = vscode.window.state.focused ? pages.activePageKey('proxbox.haStatus') : undefined;
+  return pageKey === clusterId || pageKey === allClusters;
 }
 
 /** Passes the enabled connections to the model and updates the context keys. */

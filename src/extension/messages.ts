@@ -31,7 +31,7 @@ export function showError<Button extends string>(
   return vscode.window.showErrorMessage(messageText(text), ...buttons);
 }
 
-const openQuestions = new Set<string>();
+const openDialogs = new Set<string>();
 
 /**
  * Shows a modal dialog. Resolves to `undefined` if it is dismissed or the same dialog is already open: a double click
@@ -43,8 +43,8 @@ export async function showModal<Button extends string>(
   ...buttons: readonly Button[]
 ): Promise<Button | undefined> {
   const question = `${text}\n${detail}`;
-  if (openQuestions.has(question)) return undefined;
-  openQuestions.add(question);
+  if (openDialogs.has(question)) return undefined;
+  openDialogs.add(question);
   try {
     return await vscode.window.showWarningMessage(
       messageText(text),
@@ -52,7 +52,7 @@ export async function showModal<Button extends string>(
       ...buttons,
     );
   } finally {
-    openQuestions.delete(question);
+    openDialogs.delete(question);
   }
 }
 
@@ -84,7 +84,7 @@ export function withProgressNotification<T>(
  *
  * @param links Markdown links created with `editorCommandLink`.
  */
-export function showUntil(text: string, links: readonly string[], end: Promise<void>): Thenable<void> {
+export function showNotificationUntil(text: string, links: readonly string[], end: Promise<void>): Thenable<void> {
   const title = `${messageText(text)} ${links.join(' · ')}`;
   return vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
     // Report zero progress, so that the bar is not animated.
@@ -105,8 +105,8 @@ export function promptForText(options: vscode.InputBoxOptions): Thenable<string 
       ? {}
       : {
           validateInput: async (text: string) => {
-            const fault = await validateInput(text);
-            return typeof fault === 'string' ? messageText(fault) : fault;
+            const error = await validateInput(text);
+            return typeof error === 'string' ? messageText(error) : error;
           },
         }),
   });

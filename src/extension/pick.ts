@@ -7,7 +7,7 @@ import * as vscode from 'vscode';
 const staysOpen = { ignoreFocusOut: true };
 
 /** Prompts for one item. Resolves to `undefined` if the user cancels. */
-export function chooseOne<T extends vscode.QuickPickItem>(
+export function showQuickPick<T extends vscode.QuickPickItem>(
   items: readonly T[],
   options: vscode.QuickPickOptions,
 ): Thenable<T | undefined> {
@@ -15,7 +15,7 @@ export function chooseOne<T extends vscode.QuickPickItem>(
 }
 
 /** Prompts for any number of items. Resolves to `undefined` if the user cancels. */
-export function chooseSome<T extends vscode.QuickPickItem>(
+export function showMultiQuickPick<T extends vscode.QuickPickItem>(
   items: readonly T[],
   options: vscode.QuickPickOptions,
 ): Thenable<T[] | undefined> {
@@ -23,12 +23,12 @@ export function chooseSome<T extends vscode.QuickPickItem>(
 }
 
 /** Prompts for one of several names. Resolves to `undefined` if the user cancels. */
-export async function chooseName(
+export async function pickName(
   names: readonly string[],
   options: vscode.QuickPickOptions,
 ): Promise<string | undefined> {
   return (
-    await chooseOne(
+    await showQuickPick(
       names.map((label) => ({ label })),
       options,
     )

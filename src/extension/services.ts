@@ -12,9 +12,9 @@ import { netboxInputOf, onDidChangeNetBox } from './inventory/netboxConnection.t
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
 import { proxySetting } from './settings/proxySetting.ts';
-import { userValue } from './settings/userValue.ts';
+import { getUserSetting } from './settings/userValue.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
-import { SecretTurns } from './storage/secretTurns.ts';
+import { SecretWriteGuard } from './storage/secretTurns.ts';
 
 /** The services that exist for the lifetime of the extension. */
 export interface Services extends Disposable {
@@ -38,43 +38,43 @@ export interface Services extends Disposable {
 
 /** Creates the services and connects them to each other. */
 export function createServices(context: vscode.ExtensionContext): Services {
-  const owned = new DisposableStore();
-  const channel = owned.add(vscode.window.createOutputChannel('Proxbox', { log: true }));
+  const disposables = new DisposableStore();
+  const channel = disposables.add(vscode.window.createOutputChannel('Proxbox', { log: true }));
   const knownSecrets = new KnownSecrets();
   const logger = createOutputLogger(channel, knownSecrets);
   const secrets = new ConnectionSecrets(
     context.secrets,
     knownSecrets,
-    vscode.env.uiKind === vscode.UIKind.Web ? new SecretTurns(context.globalStorageUri.fsPath) : null,
+    vscode.env.uiKind === vscode.UIKind.Web ? new SecretWriteGuard(context.globalStorageUri.fsPath) : null,
   );
   const openOptions: Services['openOptions'] = {
     logger,
     programFolder: vscode.Uri.joinPath(context.extensionUri, 'dist').fsPath,
     storeFolder: vscode.Uri.joinPath(context.globalStorageUri, 'stores').fsPath,
     userFolder: context.globalStorageUri.fsPath,
-    pollIntervalMs: pollIntervalMs,
-    timelineDays: timelineDays,
+    pollIntervalMs,
+    timelineDays,
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
     netboxOf: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
   };
-  const registry: ConnectionRegistry = owned.add(
+  const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {
-      const { keepUnusable, openConnection, parseConnectionSettings } = await import(
+      const { keepUnusable: preserveInvalidClusters, openConnection, parseConnectionSettings } = await import(
         './connections/connectionParts.ts'
       );
       return {
         parse: parseConnectionSettings,
-        keepUnusable,
+        preserveInvalidClusters,
         open: (setting, onRemovedElsewhere) =>
           openConnection(setting, { ...openOptions, secrets, onRemovedElsewhere }),
       };
     }),
   );
-  const netboxChanges = onDidChangeNetBox(secrets, () => registry.renewEmbedded());
-  owned.add(toDisposable(() => netboxChanges.dispose()));
-  const model = owned.add(new FleetModel(systemClock));
-  const tree = owned.add(createFleetTree(model, systemClock));
-  const onDidChangeFilter = owned.add(new Emitter<void>());
+  const netboxChanges = onDidChangeNetBox(secrets, () => registry.restartEmbedded());
+  disposables.add(toDisposable(() => netboxChanges.dispose()));
+  const model = disposables.add(new FleetModel(systemClock));
+  const tree = disposables.add(createFleetTree(model, systemClock));
+  const onDidChangeFilter = disposables.add(new Emitter<void>());
   return {
     extensionUri: context.extensionUri,
     windowState: context.workspaceState,
@@ -88,18 +88,18 @@ export function createServices(context: vscode.ExtensionContext): Services {
     model,
     tree,
     onDidChangeFilter,
-    dispose: () => owned.dispose(),
+    dispose: () => disposables.dispose(),
   };
 }
 
 /** Returns the poll interval for servers without an event stream. An invalid setting falls back to the default. */
 function pollIntervalMs(): number {
-  const seconds = userValue('pollIntervalSeconds');
+  const seconds = getUserSetting('pollIntervalSeconds');
   return typeof seconds === 'number' && seconds >= 5 && seconds <= 3600 ? seconds * 1000 : 15_000;
 }
 
 /** Returns how many days built-in aggregators retain the timeline. An invalid setting falls back to the default. */
 function timelineDays(): number {
-  const days = userValue('timeline.retentionDays');
+  const days = getUserSetting('timeline.retentionDays');
   return typeof days === 'number' && Number.isInteger(days) && days >= 1 && days <= 3650 ? days : 30;
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Services } from './services.ts';
 
-const memoryKey = 'proxbox.walkthroughOpened';
+const stateKey = 'proxbox.walkthroughOpened';
 const walkthrough = 'proxbox.proxbox-operator-console#proxbox.firstSteps';
 
 /**
@@ -9,7 +9,7 @@ const walkthrough = 'proxbox.proxbox-operator-console#proxbox.firstSteps';
  * are installed while it is running.
  */
 export async function openWalkthroughOnce({ userState }: Services): Promise<void> {
-  if (process.env.PROXBOX_OPEN_WALKTHROUGH !== '1' || userState.get<boolean>(memoryKey) === true) return;
-  await userState.update(memoryKey, true);
+  if (process.env.PROXBOX_OPEN_WALKTHROUGH !== '1' || userState.get<boolean>(stateKey) === true) return;
+  await userState.update(stateKey, true);
   await vscode.commands.executeCommand('workbench.action.openWalkthrough', walkthrough, false);
 }

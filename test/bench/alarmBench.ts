@@ -73,10 +73,10 @@ async function connect(workbench: Workbench, url: string): Promise<void> {
   await workbench.openViewContainer('Proxbox');
   await workbench.runCommand('Proxbox: Add Connection…');
   await workbench.choose(/Aggregator server/);
-  await workbench.answerBox(/Address of the aggregator/, url);
+  await workbench.fillInputBox(/Address of the aggregator/, url);
   await workbench.choose(/Do not use HTTPS/);
-  await workbench.answerBox(/Key of the aggregator/, benchKey);
-  await workbench.answerBox(/Name of this connection/, 'Bench');
+  await workbench.fillInputBox(/Key of the aggregator/, benchKey);
+  await workbench.fillInputBox(/Name of this connection/, 'Bench');
   await workbench.tree('Clusters').waitForRow('prod');
 }
 

@@ -32,7 +32,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     await simulator.close();
   });
 
-  const answer = (question: RegExp, text: string): Promise<void> => workbench.answerBox(question, text);
+  const answer = (question: RegExp, text: string): Promise<void> => workbench.fillInputBox(question, text);
   const choose = (label: RegExp): Promise<void> => workbench.choose(label);
   const lab = () => simulator.clusters[0];
 

@@ -89,7 +89,7 @@ describe('changing guests with two-person approval', function () {
     return text;
   };
   const choose = (label: RegExp, filter?: string): Promise<void> => workbench.choose(label, filter);
-  const type = (title: RegExp, text: string): Promise<void> => workbench.answerBox(title, text);
+  const type = (title: RegExp, text: string): Promise<void> => workbench.fillInputBox(title, text);
   const notice = (expected: RegExp): Promise<void> => workbench.waitForNotification(expected);
   const approvals = () => workbench.tree('Approvals');
   const planFrame = () =>

@@ -38,7 +38,7 @@ describe('the demo next to a real cluster with the same name', function () {
   it('receives the document that was created for it, and is named in the plan, confirmation and run', async () => {
     await workbench.runCommand('Proxbox: Turn On Writes…');
     await workbench.choose(inOrder(demoLab));
-    await workbench.answerBox(
+    await workbench.fillInputBox(
       messagePattern(changeTextMessages.enableWritesTitle, { connection: 'Demo' }),
       enableWritesPhrase,
     );

@@ -94,7 +94,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   };
   const typeName = async (question: RegExp, name: string): Promise<void> => {
     steps += 1;
-    await workbench.answerBox(question, name);
+    await workbench.fillInputBox(question, name);
   };
   const command = async (title: string): Promise<void> => {
     steps += 1;

@@ -6,11 +6,11 @@ import * as vscode from 'vscode';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
-import { protectionOf } from '../../src/extension/settings/protectionSetting.ts';
+import { getProtection } from '../../src/extension/settings/protectionSetting.ts';
 import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, eventually, setConnections, typing } from './support/access.ts';
+import { access, withStubbedPrompt, eventually, setConnections, withTypedInput } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 /** Returns the PIDs of a process's children that run a script. */
@@ -100,7 +100,7 @@ describe('connections in a real extension host', () => {
     );
     await noticed;
     assert.deepEqual(parts.services.registry.settings, []);
-    assert.equal(protectionOf('cluster:conn.lab'), 'guarded');
+    assert.equal(getProtection('cluster:conn.lab'), 'guarded');
     assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000);
   });
 
@@ -146,7 +146,7 @@ describe('connections in a real extension host', () => {
     const token = simulated.tokens.lab ?? '';
     const lastRead = lastReadMs();
     const update = (text: string): Promise<unknown> =>
-      typing(text, async () =>
+      withTypedInput(text, async () =>
         vscode.commands.executeCommand('proxbox.connection.updateKey', 'connection:conn'),
       );
     // No token is stored, so the command prompts for its ID. A full token is accepted there.
@@ -212,7 +212,7 @@ describe('connections in a real extension host', () => {
 
   it('can be tested, and show the result', async () => {
     let reported = '';
-    await answering(
+    await withStubbedPrompt(
       'showInformationMessage',
       (text) => {
         reported = String(text);
@@ -233,7 +233,7 @@ describe('connections in a real extension host', () => {
 
   it('can be disabled and enabled again without losing their secret', async () => {
     const choose = (pick: boolean): Promise<unknown> =>
-      answering(
+      withStubbedPrompt(
         'showQuickPick',
         (items) => (pick ? items : []),
         async () => vscode.commands.executeCommand('proxbox.connection.select'),
@@ -248,7 +248,7 @@ describe('connections in a real extension host', () => {
 
   it('are removed together with their secret after confirmation', async () => {
     const remove = (answer: string | undefined): Promise<unknown> =>
-      answering(
+      withStubbedPrompt(
         'showWarningMessage',
         () => answer,
         async () => vscode.commands.executeCommand('proxbox.connection.remove', 'connection:conn'),
@@ -281,11 +281,11 @@ describe('connections in a real extension host', () => {
     ];
     const reported: string[] = [];
     const cancel = new vscode.CancellationTokenSource();
-    await answering(
+    await withStubbedPrompt(
       'showQuickPick',
       (rows) => answers.shift()?.(rows as { label: string }[]),
       async () =>
-        answering(
+        withStubbedPrompt(
           'withProgress',
           (_options, task) =>
             (task as (progress: object, token: vscode.CancellationToken) => Promise<void>)(

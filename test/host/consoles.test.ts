@@ -7,7 +7,7 @@ import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessa
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, closePages, eventually, openTabs, setConnections } from './support/access.ts';
+import { access, withStubbedPrompt, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 describe('consoles in a real extension host', () => {
@@ -40,7 +40,7 @@ describe('consoles in a real extension host', () => {
 
   it('offer to turn on writes if the server is read-only', async () => {
     const promptArgs: unknown[] = [];
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (...args) => void promptArgs.push(...args),
       async () => open('guest:consoles.lab/201'),
@@ -118,7 +118,7 @@ describe('consoles in a real extension host', () => {
 
   it('offer to start a stopped guest', async () => {
     const promptArgs: unknown[] = [];
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (...args) => void promptArgs.push(...args),
       async () => open('guest:consoles.lab/150'),

@@ -10,8 +10,8 @@ import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, eventually, setConnections, typing } from './support/access.ts';
-import { command } from './support/operator.ts';
+import { access, withStubbedPrompt, eventually, setConnections, withTypedInput } from './support/access.ts';
+import { runCommand } from './support/operator.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 describe('HA operations in a real extension host', () => {
@@ -22,11 +22,11 @@ describe('HA operations in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('ha', { speed: 200 });
     await showSimulator(simulated);
-    await answering(
+    await withStubbedPrompt(
       'showInformationMessage',
       () => undefined,
       () =>
-        typing(enableWritesPhrase, async () => {
+        withTypedInput(enableWritesPhrase, async () => {
           await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:ha.lab');
         }),
     );
@@ -51,7 +51,7 @@ describe('HA operations in a real extension host', () => {
     assert.ok(reply.ok, await reply.text());
   };
   const run = (name: string, id: string, picks: readonly string[], button: string | null) =>
-    command(name, id, { picks, buttons: button === null ? [] : [button] });
+    runCommand(name, id, { picks, buttons: button === null ? [] : [button] });
 
   it('add a guest without confirmation, and confirm its removal', async () => {
     const added = await run('proxbox.ha.add', 'guest:ha.lab/150', [haCommandMessages.noGroup()], null);
@@ -101,7 +101,7 @@ describe('HA operations in a real extension host', () => {
   it('move a disk of one of the guests on a full storage', async () => {
     const guests = ['guest:ha.lab/110', 'guest:ha.lab/111'];
     const picks = [vmLabel(111, 'ci-runner-2'), 'nas'];
-    const shownMessages = await command('proxbox.guest.moveDisk', guests, { picks });
+    const shownMessages = await runCommand('proxbox.guest.moveDisk', guests, { picks });
     assert.deepEqual(shownMessages, [
       `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
     ]);
@@ -160,8 +160,8 @@ describe('HA operations in a real extension host', () => {
       await vscode.commands.executeCommand('proxbox.ha.recover', id);
       ended += 1;
     };
-    await answering('showWarningMessage', answer, () =>
-      answering(
+    await withStubbedPrompt('showWarningMessage', answer, () =>
+      withStubbedPrompt(
         'showErrorMessage',
         (text) => void shownMessages.push(text),
         () => Promise.all([click(), click()]),

@@ -18,12 +18,12 @@ import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
   access,
-  answering,
+  withStubbedPrompt,
   closePages,
   eventually,
   openTabs,
   setConnections,
-  typing,
+  withTypedInput,
 } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -193,7 +193,7 @@ describe('intent documents in a real extension host', () => {
     await eventually('the page to be active', () =>
       vscode.window.activeTextEditor === undefined ? true : undefined,
     );
-    await answering(
+    await withStubbedPrompt(
       'showQuickPick',
       () => assert.fail('asked which document'),
       async () => vscode.commands.executeCommand('proxbox.intent.plan'),
@@ -240,7 +240,7 @@ describe('intent documents in a real extension host', () => {
     const [blocker] = (await session()).blockers();
     assert.equal(blocker?.code, 'writesDisabled');
     let reported = '';
-    await answering(
+    await withStubbedPrompt(
       'showErrorMessage',
       (message) => {
         reported = String(message);
@@ -254,18 +254,18 @@ describe('intent documents in a real extension host', () => {
       intent.changeSettings({ netbox_to_proxmox_enabled: true }),
       messagePattern(storeMessages.confirmationMissing, { phrase: enableWritesPhrase }),
     );
-    await answering(
+    await withStubbedPrompt(
       'showInformationMessage',
       () => undefined,
       async () =>
-        typing(enableWritesPhrase, async () =>
+        withTypedInput(enableWritesPhrase, async () =>
           vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:intent.lab'),
         ),
     );
     // Turning on writes also replans the visible document.
     assert.deepEqual((await session()).blockers(), []);
     let question = '';
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (title, _options, button) => {
         question = String(title);
@@ -285,7 +285,7 @@ describe('intent documents in a real extension host', () => {
 
   it('create runs that can be opened from a quick pick', async () => {
     let offered: unknown;
-    await answering(
+    await withStubbedPrompt(
       'showQuickPick',
       (rows) => {
         offered = rows;
@@ -308,7 +308,7 @@ describe('intent documents in a real extension host', () => {
     const [request] = views.poller.snapshot('intent')?.requests ?? [];
     assert.ok(request, JSON.stringify(views.poller.snapshots));
     assert.equal(request.may?.approve.allowed, false);
-    await answering(
+    await withStubbedPrompt(
       'showErrorMessage',
       (message) => assert.match(String(message), messagePattern(approvalRequestMessages.ownRequest)),
       async () =>
@@ -356,7 +356,7 @@ describe('intent documents in a real extension host', () => {
     watched.dispose();
     const rows = requests().map(({ id }) => ({ id: `request/intent/${id}` }));
     for (const decision of ['approve', 'execute'])
-      await answering(
+      await withStubbedPrompt(
         'showErrorMessage',
         (message) =>
           assert.equal(
@@ -368,14 +368,14 @@ describe('intent documents in a real extension host', () => {
         async () => vscode.commands.executeCommand(`proxbox.deletion.${decision}`, rows[0], rows),
       );
     let promptCount = 0;
-    await answering(
+    await withStubbedPrompt(
       'showInputBox',
       () => {
         promptCount += 1;
         return 'still in use';
       },
       async () =>
-        answering(
+        withStubbedPrompt(
           'showInformationMessage',
           (message) => assert.equal(message, approvalViewMessages.rejectedCount({ count: 2 })),
           async () => vscode.commands.executeCommand('proxbox.deletion.reject', rows[0], rows),
@@ -397,11 +397,11 @@ describe('intent documents in a real extension host', () => {
     assert.equal(shown?.uri.scheme, 'proxbox-journal');
     assert.match(shown.getText(), new RegExp(`#\\d+ {2}${activityMessages.succeeded()} .*create`));
     const saved = vscode.Uri.joinPath(parts.globalStorageUri, 'intent-test', 'journal.csv');
-    await answering(
+    await withStubbedPrompt(
       'showSaveDialog',
       () => saved,
       async () =>
-        answering(
+        withStubbedPrompt(
           'showInformationMessage',
           () => undefined,
           async () => vscode.commands.executeCommand('proxbox.audit.export'),
@@ -425,12 +425,12 @@ describe('intent documents in a real extension host', () => {
     const { intent } = parts.services.registry.active.get('intent') ?? {};
     assert.ok(intent);
     const change = (typed: string) =>
-      answering(
+      withStubbedPrompt(
         'showQuickPick',
         (rows) => (Array.isArray(rows) ? rows[0] : undefined),
         async () =>
-          typing(typed, async () =>
-            answering(
+          withTypedInput(typed, async () =>
+            withStubbedPrompt(
               'showInformationMessage',
               () => undefined,
               async () => vscode.commands.executeCommand('proxbox.intent.changeRules'),

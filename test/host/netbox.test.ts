@@ -9,12 +9,12 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import {
   access,
-  answering,
+  withStubbedPrompt,
   closePages,
   eventually,
   openTabs,
   setConnections,
-  typing,
+  withTypedInput,
 } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -44,7 +44,7 @@ describe('NetBox in a real extension host', () => {
       .getConfiguration('proxbox')
       .update('netbox', former, vscode.ConfigurationTarget.Global);
     // The same text is typed into every input box, so store the real token afterward.
-    await typing(netbox.url, async () => vscode.commands.executeCommand('proxbox.netbox.connect'));
+    await withTypedInput(netbox.url, async () => vscode.commands.executeCommand('proxbox.netbox.connect'));
     await parts.services.secrets.store('@netbox', { kind: 'netbox', token: netbox.token });
     const { hostname, port } = new URL(netbox.url);
     assert.deepEqual(vscode.workspace.getConfiguration('proxbox').inspect('netbox')?.globalValue, {
@@ -62,7 +62,7 @@ describe('NetBox in a real extension host', () => {
     await vscode.workspace
       .getConfiguration('proxbox')
       .update('netbox', undefined, vscode.ConfigurationTarget.Global);
-    await parts.services.secrets.forget('@netbox');
+    await parts.services.secrets.delete('@netbox');
     await setConnections(undefined);
     await simulated.simulator.close();
     await netbox.stop();
@@ -101,7 +101,7 @@ describe('NetBox in a real extension host', () => {
   it('receives only the selected guest, after a confirmation that names it', async () => {
     const row = `netbox/kept/vm:lab/101`;
     const promptArgs: unknown[] = [];
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (...args) => {
         promptArgs.push(...args);
@@ -114,7 +114,7 @@ describe('NetBox in a real extension host', () => {
       inOrder(messagePattern(netboxCommandMessages.updateQuestion, { count: 1 }), '101 web-1'),
     );
     assert.equal(writes(), 0);
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       () => netboxCommandMessages.updateButton(),
       () => vscode.commands.executeCommand('proxbox.netbox.update', { id: row }) as Promise<unknown>,
@@ -136,14 +136,14 @@ describe('NetBox in a real extension host', () => {
   });
 
   /** Compares again, runs a command, confirms its dialog and waits for the update. Resolves to the dialog's text. */
-  const agreeTo = async (command: string, button: string): Promise<string> => {
+  const runAndConfirm = async (command: string, button: string): Promise<string> => {
     const target = { connectionId: 'kept', subjects: [] };
-    const isAtRest = () => (snapshot()?.difference == null || snapshot()?.isComparing ? undefined : true);
-    await eventually('the comparison after the last update', isAtRest, snapshot);
+    const isIdle = () => (snapshot()?.difference == null || snapshot()?.isComparing ? undefined : true);
+    await eventually('the comparison after the last update', isIdle, snapshot);
     await vscode.commands.executeCommand('proxbox.netbox.compare', target);
     const before = snapshot()?.state.lastUpdate?.run;
     let question = '';
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (...args) => {
         question = JSON.stringify(args);
@@ -160,7 +160,7 @@ describe('NetBox in a real extension host', () => {
     const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
     const id = await netbox.put(vms, { name: 'scratch', cluster, description: 'ours' });
     assert.match(
-      await agreeTo('proxbox.netbox.adopt', netboxCommandMessages.adoptButton({ count: 1 })),
+      await runAndConfirm('proxbox.netbox.adopt', netboxCommandMessages.adoptButton({ count: 1 })),
       messagePattern(netboxCommandMessages.adoptOneQuestion, { object: 'scratch' }),
     );
     const machine = await netbox.named(vms, 'scratch');
@@ -170,11 +170,11 @@ describe('NetBox in a real extension host', () => {
 
   it('marks the VM of a deleted guest, and deletes it after a second confirmation', async () => {
     simulated.simulator.world.clusters.get('lab')?.world.guests.delete(150);
-    const marking = await agreeTo('proxbox.netbox.sweep', netboxCommandMessages.markButton());
+    const marking = await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.markButton());
     assert.match(marking, inOrder(netboxCommandMessages.markQuestion({ count: 1 }), '150 scratch'));
     assert.match(JSON.stringify((await netbox.named(vms, 'scratch')).status), /decommissioning/);
     assert.match(
-      await agreeTo('proxbox.netbox.sweep', netboxCommandMessages.deleteButton()),
+      await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.deleteButton()),
       messagePattern(netboxCommandMessages.deleteQuestion, { count: 1 }),
     );
     assert.deepEqual(

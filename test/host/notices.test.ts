@@ -6,24 +6,24 @@ import type { TestAccess } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, eventually, setConnections } from './support/access.ts';
+import { access, withStubbedPrompt, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 describe('notifications in a real extension host', () => {
   let simulated: Simulated;
   let parts: TestAccess;
   const configuration = () => vscode.workspace.getConfiguration('proxbox.notifications');
-  const turn = (value: boolean) => configuration().update('quorum', value, vscode.ConfigurationTarget.Global);
+  const setEnabled = (value: boolean) => configuration().update('quorum', value, vscode.ConfigurationTarget.Global);
 
   before(async () => {
     parts = await access();
     simulated = await connectSimulator('notices');
-    await turn(true);
+    await setEnabled(true);
     await showSimulator(simulated);
   });
   after(async () => {
     await setConnections(undefined);
-    await turn(false);
+    await setEnabled(false);
     await simulated.simulator.close();
   });
 
@@ -35,7 +35,7 @@ describe('notifications in a real extension host', () => {
         for (const name of simulated.simulator.clusters[0]?.nodes.slice(1) ?? [])
           behaviour.setNodePower(name, isOn, nowMs);
       });
-    await answering(
+    await withStubbedPrompt(
       'withProgress',
       async (options, task) => {
         const { title = '' } = options as vscode.ProgressOptions;

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
-import { ShownPage } from '../../src/extension/webviews/shownPage.ts';
+import { PagePanel } from '../../src/extension/webviews/shownPage.ts';
 import type { ConsolePage, PageContent } from '../../src/ui/pages/consolePage.ts';
 import { access, closePages, eventually } from './support/access.ts';
 
@@ -30,7 +30,7 @@ describe('pages in a real extension host', () => {
       handle: () => undefined,
       dispose: () => undefined,
     };
-    const shown = new ShownPage(
+    const shown = new PagePanel(
       { ...services, logger: { ...services.logger, warn: (_message, data) => warnings.push(data) } },
       vscode.window.createWebviewPanel('proxbox.test', 'Page', vscode.ViewColumn.Active),
       page,

@@ -39,13 +39,13 @@ async function cleanUp(): Promise<void> {
 
 let ending = false;
 
-function endWith(code: number): void {
+function exitWith(code: number): void {
   ending = true;
   void cleanUp().finally(() => process.exit(code));
 }
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-  process.once(signal, () => endWith(130));
+  process.once(signal, () => exitWith(130));
 }
 
 function textOf(value: unknown): string {
@@ -135,8 +135,8 @@ async function main(): Promise<number> {
 }
 
 try {
-  endWith(await main());
+  exitWith(await main());
 } catch (error) {
   announce(error instanceof Error ? (error.stack ?? error.message) : String(error));
-  endWith(1);
+  exitWith(1);
 }

@@ -13,7 +13,7 @@ import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, closePages, eventually, openTabs, setConnections } from './support/access.ts';
+import { access, withStubbedPrompt, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
 interface CapturedPick {
@@ -310,11 +310,11 @@ describe('pages and searching in a real extension host', () => {
       ['json', /^\[\s*(\{|\])/],
     ] as const) {
       const target = vscode.Uri.joinPath(parts.globalStorageUri, `timeline-test.${ending}`);
-      await answering(
+      await withStubbedPrompt(
         'showSaveDialog',
         () => target,
         () =>
-          answering(
+          withStubbedPrompt(
             'showInformationMessage',
             () => undefined,
             async () => vscode.commands.executeCommand('proxbox.cluster.exportTimeline', 'cluster:pages.lab'),
@@ -327,8 +327,8 @@ describe('pages and searching in a real extension host', () => {
 
   it('opens the page of all clusters for an invalid argument', async () => {
     await closePages();
-    for (const nonsense of [{ id: 7 }, ['x'], 'cluster:none.none', 42])
-      await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', nonsense);
+    for (const invalid of [{ id: 7 }, ['x'], 'cluster:none.none', 42])
+      await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', invalid);
     await waitForTab(haStatusMessages.tab());
   });
 });

@@ -7,21 +7,21 @@ import { maxConnections } from '../../src/extension/settings/connectionSettings.
 import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, answering, eventually, setConnections } from './support/access.ts';
+import { access, withStubbedPrompt, eventually, setConnections } from './support/access.ts';
 
 describe('invalid settings in a real extension host', () => {
   let parts: TestAccess;
   const warnings: string[] = [];
 
   /** Sets the connection list and waits until the extension has read it. */
-  async function take(list: unknown): Promise<void> {
+  async function applyList(list: unknown): Promise<void> {
     const changed = new Promise<void>((resolve) => {
       const subscription = parts.services.registry.onDidChange(() => {
         subscription.dispose();
         resolve();
       });
     });
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (text) => void warnings.push(String(text)),
       async () => {
@@ -40,14 +40,14 @@ describe('invalid settings in a real extension host', () => {
   after(() => setConnections(undefined));
 
   it('a string instead of a list connects nothing and shows a warning', async () => {
-    await take('everything');
+    await applyList('everything');
     assert.deepEqual(ids(), []);
     assert.equal(warnings.length, 1);
     assert.equal(warnings[0], settingMessages.invalidList({ reason: settingMessages.notAList() }));
   });
 
   it('invalid entries are skipped, with one warning that names the first', async () => {
-    await take([
+    await applyList([
       off('good'),
       'text',
       null,
@@ -70,14 +70,14 @@ describe('invalid settings in a real extension host', () => {
   });
 
   it('the same errors are not reported twice', async () => {
-    await take([off('good'), 'text']);
+    await applyList([off('good'), 'text']);
     assert.equal(warnings.length, 1);
-    await take([{ ...off('good'), name: 'Renamed' }, 'text']);
+    await applyList([{ ...off('good'), name: 'Renamed' }, 'text']);
     assert.equal(warnings.length, 1);
   });
 
   it('control characters in a name are removed from the warning', async () => {
-    await take([{ id: 'evil\u0000\u202e\n<img src=x>', name: 'x', kind: 'demo' }]);
+    await applyList([{ id: 'evil\u0000\u202e\n<img src=x>', name: 'x', kind: 'demo' }]);
     assert.equal(warnings.length, 1);
     assert.doesNotMatch(warnings[0] ?? '', /[\p{Cc}\u202e]/u);
   });
@@ -86,10 +86,10 @@ describe('invalid settings in a real extension host', () => {
     // Write the file directly, because the configuration API takes minutes for this many entries. The remote
     // machine's list takes precedence here.
     const file = path.join(parts.globalStorageUri.fsPath, '..', '..', '..', 'Machine', 'settings.json');
-    await take([]);
+    await applyList([]);
     const settings: Record<string, unknown> = JSON.parse(readFileSync(file, 'utf8'));
     const list = Array.from({ length: 10_000 }, (_, index) => off(`c${index}`));
-    await answering(
+    await withStubbedPrompt(
       'showWarningMessage',
       (text) => void warnings.push(String(text)),
       async () => {
@@ -107,7 +107,7 @@ describe('invalid settings in a real extension host', () => {
   });
 
   it('saving a connection preserves the invalid entries and the order', async () => {
-    await take(['text', off('good')]);
+    await applyList(['text', off('good')]);
     await vscode.commands.executeCommand('proxbox.demo.start');
     await eventually('the demo to be on', () =>
       parts.services.registry.active.size === 1 ? true : undefined,
@@ -120,9 +120,9 @@ describe('invalid settings in a real extension host', () => {
     const configuration = vscode.workspace.getConfiguration('proxbox');
     const target = vscode.ConfigurationTarget.Global;
     try {
-      for (const nonsense of ['soon', -1, 0, 1e12, null, {}, true]) {
-        await configuration.update('pollIntervalSeconds', nonsense, target);
-        assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000, JSON.stringify(nonsense));
+      for (const invalid of ['soon', -1, 0, 1e12, null, {}, true]) {
+        await configuration.update('pollIntervalSeconds', invalid, target);
+        assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000, JSON.stringify(invalid));
       }
       await configuration.update('statusBar.enabled', 'no', target);
       assert.ok(parts.quorumItem.shown, 'only false hides the status bar item');

@@ -27,7 +27,7 @@ import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.t
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, extensionId, openTabs, setConnections } from './support/access.ts';
-import { command, typedInTerminals } from './support/operator.ts';
+import { runCommand, typedInTerminals } from './support/operator.ts';
 
 /** Two users, each with their own connection to the same aggregator. */
 const people = ['mira', 'tom'] as const;
@@ -123,7 +123,7 @@ describe("an operator's day", function () {
   };
   /** Simulates pressing Enter in the node shell that the command opened. */
   const shell = async (name: string): Promise<void> => {
-    const [text = ''] = await typedInTerminals(() => command(name, node));
+    const [text = ''] = await typedInTerminals(() => runCommand(name, node));
     const [, action, host] =
       /^ssh root@192\.0\.2\.\d+ ha-manager crm-command node-maintenance (enable|disable) (\S+)$/.exec(text) ??
       [];
@@ -139,7 +139,7 @@ describe("an operator's day", function () {
   const changeMemory = async (): Promise<void> => {
     const before = runningOn('pve1');
     assert.deepEqual(before, [101, 103, 251]);
-    const drained = await command('proxbox.node.drain', node, {
+    const drained = await runCommand('proxbox.node.drain', node, {
       buttons: [operationCommandMessages.drainButton()],
       typed: 'pve1',
     });
@@ -159,17 +159,17 @@ describe("an operator's day", function () {
     await shell('proxbox.node.enterMaintenance');
     await shows(guest(101), inOrder(haResourceStateMessages.started(), / pve[23]/));
     assert.deepEqual(runningOn('pve1'), []);
-    const down = await command('proxbox.node.shutDown', node, { typed: 'pve1' });
+    const down = await runCommand('proxbox.node.shutDown', node, { typed: 'pve1' });
     assert.deepEqual(down, [
       `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeShutDown()}\n`,
     ]);
     await shows(node, startsWith(nodeStateMessages.maintenance()));
-    assert.deepEqual(await command('proxbox.node.wake', node), [
+    assert.deepEqual(await runCommand('proxbox.node.wake', node), [
       `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeWoken()}\n`,
     ]);
     await shell('proxbox.node.leaveMaintenance');
     await shows(guest(101), inOrder(haResourceStateMessages.started(), ' pve1'));
-    const back = await command('proxbox.node.returnGuests', node, {
+    const back = await runCommand('proxbox.node.returnGuests', node, {
       buttons: [operationCommandMessages.returnButton()],
     });
     assert.match(back[1] ?? '', bothGuestsMoved);
@@ -183,14 +183,14 @@ describe("an operator's day", function () {
   const clearError = async (): Promise<void> => {
     const licence = 'ha:mira.lab/vm:104';
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
-    await command('proxbox.ha.setState', licence, {
+    await runCommand('proxbox.ha.setState', licence, {
       picks: ['stopped'],
       buttons: [operationLabels.set_ha_state.title],
     });
-    await command('proxbox.ha.setState', licence, { picks: ['started'] });
+    await runCommand('proxbox.ha.setState', licence, { picks: ['started'] });
     await shows(licence, messagePattern(haResourceStateMessages.error));
     await admin('/tasks/faults/clear', {});
-    const shownMessages = await command('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
+    const shownMessages = await runCommand('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
     assert.match(
       shownMessages[0] ?? '',
       inOrder(
@@ -208,9 +208,9 @@ describe("an operator's day", function () {
     );
   };
 
-  const rollBackByTwo = async (): Promise<void> => {
+  const rollBackWithApproval = async (): Promise<void> => {
     const snapshot = 'before-upgrade';
-    await command('proxbox.guest.compareSnapshots', { id: guest(103), snapshot });
+    await runCommand('proxbox.guest.compareSnapshots', { id: guest(103), snapshot });
     const comparison = `${vmLabel(103, 'db-01')}: ${snapshot} ↔ ${guestPageMessages.currentConfig()}`;
     const titles = (): string[] => openTabs().map(({ label }) => label);
     await eventually('the comparison', () => (titles().includes(comparison) ? true : undefined), titles);
@@ -220,11 +220,11 @@ describe("an operator's day", function () {
       [true, true],
     );
     const line = 'the upgrade broke the search';
-    await command('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
+    await runCommand('proxbox.guest.rollBack', guest(103), { picks: [snapshot], line });
     const { poller: desk } = await parts.write.load();
     const requestId = desk.snapshot('mira')?.requests[0]?.id;
     const decide = (decision: 'approve' | 'execute', connectionId: string, typed: string) =>
-      command(`proxbox.deletion.${decision}`, { connectionId, requestId }, { typed });
+      runCommand(`proxbox.deletion.${decision}`, { connectionId, requestId }, { typed });
     assert.match(
       (await decide('approve', 'mira', '103'))[0] ?? '',
       messagePattern(approvalRequestMessages.ownRequest),
@@ -241,22 +241,22 @@ describe("an operator's day", function () {
 
   /** Returns the actions in the audit journal, oldest first. */
   const readJournal = async (): Promise<string[]> => {
-    await command('proxbox.audit.open', undefined, { picks: ['mira'] });
+    await runCommand('proxbox.audit.open', undefined, { picks: ['mira'] });
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
     return text
       .split('\n')
       .flatMap((line) => {
-        const deed = /^\S+ \S+ {2}#\d+ {2}(.*)$/.exec(line)?.[1] ?? '';
-        return deed === '' || /\/run\/|settings:/.test(deed) ? [] : [deed];
+        const entry = /^\S+ \S+ {2}#\d+ {2}(.*)$/.exec(line)?.[1] ?? '';
+        return entry === '' || /\/run\/|settings:/.test(entry) ? [] : [entry];
       })
       .reverse();
   };
 
   it('handles node maintenance, an HA error and an approved rollback entirely in the extension', async () => {
-    await command('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: enableWritesPhrase });
+    await runCommand('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: enableWritesPhrase });
     await changeMemory();
     await clearError();
-    await rollBackByTwo();
+    await rollBackWithApproval();
     const reported = await readJournal();
     // Two guests migrate in parallel, so their order varies.
     for (const at of [0, 4]) reported.splice(at, 2, ...reported.slice(at, at + 2).sort());

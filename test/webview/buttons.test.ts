@@ -93,6 +93,6 @@ describe('buttons and links on a page', function () {
       await row.locator('vscode-button').last().getAttribute('aria-label'),
       webviewMessages.disabledButton({ label: 'Move', reason: 'Writes are off.' }),
     );
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 });

@@ -148,7 +148,7 @@ describe('capacity, task and guest pages in a browser', function () {
         assert.match(await shown.page.locator('main').innerText(), expected);
         assert.equal(await shown.page.evaluate('window.hacked'), undefined);
         await assertLayoutAndAccessibility(shown, name, theme);
-        assert.deepEqual(shown.faults, []);
+        assert.deepEqual(shown.errors, []);
         page.dispose();
       });
 

@@ -79,8 +79,8 @@ describe('countdowns on the HA status page', function () {
 
   it('appear below the critical alarms, which link to their guests', async () => {
     await showAt(5);
-    const wrong = shown.page.getByRole('region', { name: webviewMessages.alarms() });
-    const headlines = await wrong.locator('.edge-fail strong').allInnerTexts();
+    const alarms = shown.page.getByRole('region', { name: webviewMessages.alarms() });
+    const headlines = await alarms.locator('.edge-fail strong').allInnerTexts();
     assert.equal(headlines.length, 3);
     assert.match(
       headlines.join('|'),
@@ -92,7 +92,7 @@ describe('countdowns on the HA status page', function () {
         impact: alarmMessages.guestsDown({ count: 1 }),
       }),
     );
-    await wrong.getByRole('link', { name: '300 guest-300' }).click();
+    await alarms.getByRole('link', { name: '300 guest-300' }).click();
     assert.deepEqual(await shown.page.evaluate('sentMessages.at(-1).action'), {
       kind: 'open',
       id: 'guest:c0.prod/300',
@@ -124,6 +124,6 @@ describe('countdowns on the HA status page', function () {
   it('fit on a narrow page and have no accessibility violations', async () => {
     await showAt(42);
     for (const theme of Object.keys(themes) as ThemeName[]) await assertLayoutAndAccessibility(shown, 'countdowns', theme);
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 });

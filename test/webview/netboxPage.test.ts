@@ -38,7 +38,7 @@ describe('NetBox differences page in a browser', function () {
       type: 'action',
       action: { kind: 'input', name: 'adopt', value: 'vm:prod/107' },
     });
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

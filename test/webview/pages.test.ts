@@ -118,7 +118,7 @@ describe('HA status page', function () {
     assert.equal(await shown.page.locator('#nodes tbody tr').count(), 3);
     assert.equal(await shown.page.locator('#resources tbody tr').count(), 12);
     assert.match(await text('#rules tbody'), messagePattern(placementStateMessages.ignored));
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it('shows names with markup as text', async () => {
@@ -277,14 +277,14 @@ describe('HA status page', function () {
     await shown.post({ type: 'nonsense' });
     await shown.post('text');
     await shown.post(null);
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it('keeps its content, shows a warning and reports the error if rendering fails', async () => {
     const oldNotice = shown.page.getByRole('alert').filter({ hasText: webviewMessages.renderFailed() });
     const whole = new HaStatusHarness(harness.model, 'cluster:c0.prod').send(builtAtMs);
     await shown.post({ ...whole, blocks: [{ id: 'x', kind: 'list' }] });
-    assert.match(shown.faults.join(), /^undrawn: TypeError/);
+    assert.match(shown.errors.join(), /^undrawn: TypeError/);
     assert.equal((await rowIds()).length, 12);
     assert.equal(await oldNotice.count(), 1);
     await shown.post(whole);
@@ -370,7 +370,7 @@ describe('HA status page', function () {
       );
       assert.ok((await visibleVmids()).includes(id), `${id} is visible after ${key}`);
     }
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   describe('cluster picker', () => {
@@ -459,7 +459,7 @@ describe('guest page', function () {
       await shown.page.locator('details table').innerText(),
       messagePattern(guestPageMessages.noData),
     );
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
@@ -520,7 +520,7 @@ describe('guest page', function () {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
     await button.click();
     assert.deepEqual((await shown.sent()).at(-1), input('placement', 'fold'));
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it("lists a guest's rules with their state", async () => {

@@ -96,7 +96,7 @@ describe('plan page', function () {
     assert.match(await text('#blocked'), /<img src=x/);
     assert.equal(await shown.page.locator('main img').count(), 0);
     assert.equal(await shown.page.evaluate('window.hacked'), undefined);
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it('counts down to expiration, and sends Apply to the extension', async () => {

@@ -105,7 +105,7 @@ describe('VM screen page', () => {
   it('shows that the VM rejected the login', async () => {
     await show('wrong');
     await statusIs(screenMessages.loginRejected({ reason: 'Authentication failed' }));
-    assert.deepEqual(harness.faults, []);
+    assert.deepEqual(harness.errors, []);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

@@ -154,7 +154,7 @@ describe('timeline page in a browser', function () {
       tones.map((text) => text?.replace('bar tone-', '')),
       ['calm', 'fail', 'fail', 'fail', 'unknown', 'fail', 'held'],
     );
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it('expands related events by click, by key and for a filter match', async () => {
@@ -189,7 +189,7 @@ describe('timeline page in a browser', function () {
     );
     assert.equal(steps.length, 2);
     await filter.fill('');
-    assert.deepEqual(shown.faults, []);
+    assert.deepEqual(shown.errors, []);
   });
 
   it('sends changes of cluster, guest, time range and event type, and Export', async () => {

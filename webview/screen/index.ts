@@ -55,7 +55,7 @@ function showFit(): void {
 }
 
 /** Updates the status text and the buttons. The text is empty while the screen is connected. */
-function say(text: string, state: 'connecting' | 'connected' | 'closed'): void {
+function setStatus(text: string, state: 'connecting' | 'connected' | 'closed'): void {
   status.textContent = text;
   reset.disabled = state !== 'connected';
   reopen.hidden = state !== 'closed';
@@ -66,13 +66,13 @@ function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type:
   loginError = null;
   title.textContent = name;
   terminal.hidden = !hasTerminal;
-  say(screenMessages.connecting(), 'connecting');
+  setStatus(screenMessages.connecting(), 'connecting');
   // Copy the bytes, because noVNC reuses its buffer after the call.
-  const wire = new HostChannel((bytes) => send({ type: 'bytes', bytes: bytes.slice() }));
-  const viewer = new RFB(screen, wire, { credentials: { password }, shared: true });
+  const hostChannel = new HostChannel((bytes) => send({ type: 'bytes', bytes: bytes.slice() }));
+  const viewer = new RFB(screen, hostChannel, { credentials: { password }, shared: true });
   viewer.background = 'transparent';
   viewer.addEventListener('connect', () => {
-    say('', 'connected');
+    setStatus('', 'connected');
     viewer.focus();
   });
   viewer.addEventListener('securityfailure', ({ detail }) => {
@@ -80,14 +80,14 @@ function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type:
       detail.reason === undefined
         ? screenMessages.loginRejectedWithoutReason()
         : screenMessages.loginRejected({ reason: detail.reason });
-    say(loginError, 'closed');
+    setStatus(loginError, 'closed');
   });
   viewer.addEventListener('disconnect', ({ detail }) => {
     if (rfb !== viewer) return;
     rfb = null;
-    if (!detail.clean) say(loginError ?? screenMessages.decodeFailed(), 'closed');
+    if (!detail.clean) setStatus(loginError ?? screenMessages.decodeFailed(), 'closed');
   });
-  channel = wire;
+  channel = hostChannel;
   rfb = viewer;
   showFit();
 }
@@ -109,15 +109,15 @@ window.addEventListener('message', ({ data }: MessageEvent<ToScreen | null>) => 
       channel?.receive(data.bytes);
       return;
     case 'opening':
-      say(screenMessages.opening(), 'connecting');
+      setStatus(screenMessages.opening(), 'connecting');
       return;
     case 'ended':
       end();
-      say(loginError ?? data.why, 'closed');
+      setStatus(loginError ?? data.why, 'closed');
   }
 });
 
 showFit();
-say(screenMessages.opening(), 'connecting');
+setStatus(screenMessages.opening(), 'connecting');
 terminal.hidden = true;
 send({ type: 'ready' });

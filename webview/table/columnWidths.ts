@@ -8,7 +8,7 @@ export class ColumnWidths {
   #tableWidthPx = 0;
   /** By column index, with 0 for a hidden column. `null` until measured. */
   #widthsPx: readonly number[] | null = null;
-  #isDue = false;
+  #isMeasureScheduled = false;
 
   constructor(root: HTMLElement, onDidMeasure: () => void) {
     this.#root = root;
@@ -25,16 +25,16 @@ export class ColumnWidths {
   }
 
   /** Applies the stored widths. The first call schedules the measurement for when the browser is idle. */
-  hold(): void {
+  lock(): void {
     const table = this.#root.querySelector('table');
     if (table === null || table.classList.contains('held')) return;
     if (this.#widthsPx === null) {
-      if (!this.#isDue) requestIdleCallback(() => this.#measure());
-      this.#isDue = true;
+      if (!this.#isMeasureScheduled) requestIdleCallback(() => this.#measure());
+      this.#isMeasureScheduled = true;
       return;
     }
-    for (const [at, head] of this.#heads().entries()) {
-      const widthPx = this.#widthsPx[at] ?? 0;
+    for (const [index, head] of this.#heads().entries()) {
+      const widthPx = this.#widthsPx[index] ?? 0;
       head.style.width = widthPx === 0 ? '' : `${widthPx}px`;
     }
     table.classList.add('held');
@@ -48,11 +48,11 @@ export class ColumnWidths {
   }
 
   #measure(): void {
-    this.#isDue = false;
+    this.#isMeasureScheduled = false;
     const heads = this.#heads();
     if (heads.length === 0) return;
     this.#widthsPx = heads.map(({ offsetWidth }) => offsetWidth);
-    this.hold();
+    this.lock();
     this.#onDidMeasure();
   }
 

@@ -2,31 +2,31 @@ import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/panels.ts';
 import { ColumnWidths } from './columnWidths.ts';
-import { RowPlaces } from './rowPlaces.ts';
-import { longAbove, RowWindow } from './rowWindow.ts';
-import { type FrameActs, shortTableRows, tableFrame } from './tableFrame.ts';
+import { RowSlots } from './rowPlaces.ts';
+import { virtualizationThreshold, RowWindow } from './rowWindow.ts';
+import { type FrameActions, shortTableRows, tableFrame } from './tableFrame.ts';
 import {
   type Item,
   itemId,
-  noLayout,
+  defaultLayout,
   type OrderedRows,
   orderedRows,
-  saysOther,
+  hasTextChanged,
   sortedIds,
   type TableLayout,
   visibleItems,
 } from './tableItems.ts';
-import { groupRow, type RowActs, spacer, tableRow } from './tableRow.ts';
+import { groupRow, type RowActions, spacer, tableRow } from './tableRow.ts';
 
 /** The interactive table of the pages, with sorting, filtering, grouping and live updates. */
 
 /** Above this width, all columns fit. See the container queries in `theme.css`. */
 const narrowPx = 900;
 const deletedRowDurationMs = 10_000;
-const changedForMs = 2_000;
+const highlightDurationMs = 2_000;
 
 export interface DataTableOptions {
-  readonly act: (action: PageAction) => void;
+  readonly sendAction: (action: PageAction) => void;
   readonly layout: TableLayout | null;
   readonly onDidChangeLayout: (layout: TableLayout) => void;
 }
@@ -43,36 +43,36 @@ export class DataTable {
   #rows = new Map<string, TableRow>();
   #order: readonly string[] = [];
   #ordered: OrderedRows = orderedRows([], this.#rows);
-  #wouldMove = 0;
+  #outOfOrderCount = 0;
   readonly #deleted = new Set<string>();
   /** Rows that have left the table's scope. They stay until the user leaves the table. */
-  readonly #passed = new Set<string>();
+  readonly #pendingRemoval = new Set<string>();
   readonly #changed = new Set<string>();
   /** Rows and groups that the user expanded or collapsed. */
-  readonly #turned = new Set<string>();
+  readonly #toggled = new Set<string>();
   #layout: TableLayout;
-  #inside = false;
+  #isInteracting = false;
   #isWide = false;
   #active: string | null = null;
   #items: readonly Item[] = [];
   readonly #window = new RowWindow(() => this.#root.querySelector<HTMLElement>('.scroller'));
-  readonly #places = new RowPlaces();
+  readonly #slots = new RowSlots();
   readonly #widths: ColumnWidths;
-  readonly #frameActs: FrameActs = {
+  readonly #frameActions: FrameActions = {
     setLayout: (change) => this.#setLayout(change),
     sortBy: (column) => this.#sortBy(column),
     applyOrder: () => this.#applyAndDraw(),
   };
-  readonly #rowActs: RowActs = {
+  readonly #rowActions: RowActions = {
     focus: (id) => this.#focusRow(id),
     open: (row) => this.#open(row),
-    turn: (id) => this.#turn(id),
+    toggle: (id) => this.#toggle(id),
   };
 
   constructor(root: HTMLElement, options: DataTableOptions) {
     this.#root = root;
     this.#options = options;
-    this.#layout = options.layout ?? noLayout;
+    this.#layout = options.layout ?? defaultLayout;
     new ResizeObserver(([entry]) => {
       const isWide = (entry?.contentRect.width ?? 0) > narrowPx;
       if (isWide === this.#isWide) return;
@@ -83,11 +83,11 @@ export class DataTable {
     this.#widths = new ColumnWidths(root, () => {
       if (this.#window.measure()) this.#drawBody(true);
     });
-    root.addEventListener('pointerenter', () => this.#setInside(true));
-    root.addEventListener('pointerleave', () => this.#setInside(root.contains(document.activeElement)));
-    root.addEventListener('focusin', () => this.#setInside(true));
+    root.addEventListener('pointerenter', () => this.#setInteracting(true));
+    root.addEventListener('pointerleave', () => this.#setInteracting(root.contains(document.activeElement)));
+    root.addEventListener('focusin', () => this.#setInteracting(true));
     root.addEventListener('focusout', () =>
-      this.#setInside(root.matches(':hover') || root.contains(document.activeElement)),
+      this.#setInteracting(root.matches(':hover') || root.contains(document.activeElement)),
     );
     root.addEventListener('keydown', (event) => this.#onKey(event));
     const onScroll = (): void => {
@@ -110,7 +110,7 @@ export class DataTable {
           model.rows.some((row) => row.problem),
       };
     this.#deleted.clear();
-    this.#passed.clear();
+    this.#pendingRemoval.clear();
     this.#applyOrder();
     this.draw();
   }
@@ -124,15 +124,15 @@ export class DataTable {
     const changed: string[] = [];
     for (const row of patch.upserted) {
       const before = this.#rows.get(row.id);
-      if (before !== undefined && saysOther(before, row)) changed.push(row.id);
+      if (before !== undefined && hasTextChanged(before, row)) changed.push(row.id);
       this.#deleted.delete(row.id);
-      this.#passed.delete(row.id);
+      this.#pendingRemoval.delete(row.id);
       this.#rows.set(row.id, row);
     }
     this.#highlight(changed);
-    if (patch.isQuiet === true) for (const id of patch.removed) this.#passed.add(id);
-    else this.#letGo(patch.removed.filter((id) => this.#rows.has(id)));
-    this.#dropPassed();
+    if (patch.isQuiet === true) for (const id of patch.removed) this.#pendingRemoval.add(id);
+    else this.#markDeleted(patch.removed.filter((id) => this.#rows.has(id)));
+    this.#flushPendingRemovals();
     // While rows are still loading, the order is not yet worth preserving.
     if (wasAwaited > 0) this.#applyOrder();
     else this.#refreshOrder();
@@ -143,20 +143,20 @@ export class DataTable {
   draw(): void {
     const model = this.#model;
     if (model === null) return;
-    this.#items = visibleItems(this.#ordered, this.#layout, this.#turned);
+    this.#items = visibleItems(this.#ordered, this.#layout, this.#toggled);
     this.#window.setCount(this.#items.length);
-    const virtual = this.#window.isOpen;
+    const virtual = this.#window.isVirtualized;
     const frameState = {
       rowCount: this.#rows.size,
       ordered: this.#ordered,
       items: this.#items,
       layout: this.#layout,
       virtual,
-      wouldMove: this.#wouldMove,
+      outOfOrderCount: this.#outOfOrderCount,
     };
-    render(tableFrame(model, frameState, this.#frameActs), this.#root);
+    render(tableFrame(model, frameState, this.#frameActions), this.#root);
     this.#drawBody(false);
-    if (this.#rows.size > longAbove) this.#widths.hold();
+    if (this.#rows.size > virtualizationThreshold) this.#widths.lock();
   }
 
   /** @param isScrolled whether only the scroll position has changed. */
@@ -175,17 +175,17 @@ export class DataTable {
     offset: number,
     isScrolled: boolean,
   ): TemplateResult {
-    const reachable = this.#active !== null && this.#indexOf(this.#active) >= 0 ? this.#active : null;
+    const tabStopId = this.#active !== null && this.#indexOf(this.#active) >= 0 ? this.#active : null;
     const focused = this.#root.querySelector('tbody :focus')?.closest<HTMLElement>('tr')?.dataset.id ?? null;
     const ids = items.map((item) => itemId(item));
-    const places = this.#places.assign(ids, focused, isScrolled);
-    const placeOf = (item: Item): number | undefined => places.get(itemId(item));
-    return html`${repeat(items, placeOf, (item, at) => {
+    const slots = this.#slots.assign(ids, focused, isScrolled);
+    const slotOf = (item: Item): number | undefined => slots.get(itemId(item));
+    return html`${repeat(items, slotOf, (item, at) => {
       const index = offset + at;
-      const isReached = reachable === null ? index === 0 : itemId(item) === reachable;
-      const place = { index, tabIndex: isReached ? 0 : -1 };
+      const isTabStop = tabStopId === null ? index === 0 : itemId(item) === tabStopId;
+      const place = { index, tabIndex: isTabStop ? 0 : -1 };
       if (item.kind === 'group')
-        return groupRow(columns.length, item, this.#isOpen(item), place, this.#rowActs.turn);
+        return groupRow(columns.length, item, this.#isOpen(item), place, this.#rowActions.toggle);
       const { id } = item.row;
       const flags = {
         gone: this.#deleted.has(id),
@@ -193,7 +193,7 @@ export class DataTable {
         active: id === this.#active,
         isWide: this.#isWide,
       };
-      return tableRow(columns, item, { ...place, ...flags }, this.#rowActs);
+      return tableRow(columns, item, { ...place, ...flags }, this.#rowActions);
     })}`;
   }
 
@@ -201,10 +201,10 @@ export class DataTable {
     this.#setOrder(this.#sortedOrder());
   }
 
-  #setOrder(order: readonly string[], wouldMove = 0): void {
+  #setOrder(order: readonly string[], outOfOrderCount = 0): void {
     this.#order = order;
     this.#ordered = orderedRows(order, this.#rows);
-    this.#wouldMove = wouldMove;
+    this.#outOfOrderCount = outOfOrderCount;
   }
 
   /** Starts from the previous order, because a nearly sorted list sorts faster. */
@@ -221,7 +221,7 @@ export class DataTable {
   /** Adds new rows immediately. While the user is in the table, existing rows keep their positions. */
   #refreshOrder(): void {
     const sorted = this.#sortedOrder();
-    if (!this.#inside) {
+    if (!this.#isInteracting) {
       this.#setOrder(sorted);
       return;
     }
@@ -233,18 +233,18 @@ export class DataTable {
     this.#setOrder(order, order.filter((id, index) => sorted[index] !== id).length);
   }
 
-  #setInside(inside: boolean): void {
-    if (this.#inside === inside) return;
-    this.#inside = inside;
-    if (inside || (this.#wouldMove === 0 && this.#passed.size === 0)) return;
-    this.#dropPassed();
+  #setInteracting(isInteracting: boolean): void {
+    if (this.#isInteracting === isInteracting) return;
+    this.#isInteracting = isInteracting;
+    if (isInteracting || (this.#outOfOrderCount === 0 && this.#pendingRemoval.size === 0)) return;
+    this.#flushPendingRemovals();
     this.#applyAndDraw();
   }
 
-  #dropPassed(): void {
-    if (this.#inside) return;
-    for (const id of this.#passed) this.#rows.delete(id);
-    this.#passed.clear();
+  #flushPendingRemovals(): void {
+    if (this.#isInteracting) return;
+    for (const id of this.#pendingRemoval) this.#rows.delete(id);
+    this.#pendingRemoval.clear();
   }
 
   #setLayout(change: Partial<TableLayout>): void {
@@ -272,11 +272,11 @@ export class DataTable {
     setTimeout(() => {
       const ended = ids.filter((id) => this.#changed.delete(id));
       if (ended.length > 0) this.draw();
-    }, changedForMs);
+    }, highlightDurationMs);
   }
 
   /** Shows deleted rows with a strikethrough for a short time before removing them. */
-  #letGo(ids: readonly string[]): void {
+  #markDeleted(ids: readonly string[]): void {
     if (ids.length === 0) return;
     for (const id of ids) this.#deleted.add(id);
     setTimeout(() => {
@@ -288,15 +288,15 @@ export class DataTable {
     }, deletedRowDurationMs);
   }
 
-  #turn(id: string): void {
-    if (!this.#turned.delete(id)) this.#turned.add(id);
+  #toggle(id: string): void {
+    if (!this.#toggled.delete(id)) this.#toggled.add(id);
     this.draw();
   }
 
   /** Returns whether a row or group is expanded, or `null` if it has no children. */
   #isOpen(item: Item | undefined): boolean | null {
     if (item === undefined) return null;
-    return item.kind === 'row' ? item.isUnfolded : !this.#turned.has(itemId(item) ?? '');
+    return item.kind === 'row' ? item.isExpanded : !this.#toggled.has(itemId(item) ?? '');
   }
 
   #indexOf(id: string): number {
@@ -316,7 +316,7 @@ export class DataTable {
   }
 
   #open(row: TableRow): void {
-    if (row.open !== undefined) this.#options.act(row.open);
+    if (row.open !== undefined) this.#options.sendAction(row.open);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -357,19 +357,19 @@ export class DataTable {
       const next = this.#items[Math.max(0, Math.min(this.#items.length - 1, target))];
       this.#focusRow(itemId(next) ?? '');
     } else if (item?.kind === 'row' && event.key === 'Enter') this.#open(item.row);
-    else if (isOpen !== null && turns(event.key, isOpen)) {
+    else if (isOpen !== null && isToggleKey(event.key, isOpen)) {
       event.preventDefault();
-      this.#turn(itemId(item) ?? '');
+      this.#toggle(itemId(item) ?? '');
     } else if (item?.kind === 'row' && event.key === 'c' && (event.ctrlKey || event.metaKey)) {
       const text = (this.#model?.columns ?? [])
         .map((column) => item.row.cells[column.id]?.text ?? '')
         .join('\t');
-      this.#options.act({ kind: 'copy', text });
+      this.#options.sendAction({ kind: 'copy', text });
     }
   }
 }
 
 /** Returns whether a key expands or collapses a row. */
-function turns(key: string, isOpen: boolean): boolean {
+function isToggleKey(key: string, isOpen: boolean): boolean {
   return key === 'Enter' || key === ' ' || key === (isOpen ? 'ArrowLeft' : 'ArrowRight');
 }

@@ -3,8 +3,8 @@
  * moving them. A new list overwrites the slots in place. When scrolling, a row that leaves passes its slot to one
  * that enters. The focused row keeps its slot.
  */
-export class RowPlaces {
-  #places: ReadonlyMap<string, number> = new Map();
+export class RowSlots {
+  #slots: ReadonlyMap<string, number> = new Map();
   #next = 0;
 
   /**
@@ -13,13 +13,13 @@ export class RowPlaces {
    * @param own the ID of the focused row.
    * @param isScrolled whether these rows belong to the same list as in the previous call.
    */
-  assign(ids: readonly string[], own: string | null, isScrolled: boolean): ReadonlyMap<string, number> {
-    const staying = new Set(isScrolled ? [...ids, own] : [own]);
-    const free = [...this.#places].flatMap(([id, place]) => (staying.has(id) ? [] : [place]));
+  assign(ids: readonly string[], focusedId: string | null, isScrolled: boolean): ReadonlyMap<string, number> {
+    const staying = new Set(isScrolled ? [...ids, focusedId] : [focusedId]);
+    const free = [...this.#slots].flatMap(([id, slot]) => (staying.has(id) ? [] : [slot]));
     // Slots that leave at one end enter at the other, outermost first.
     if (isScrolled) free.reverse();
-    const placeOf = (id: string): number | undefined => (staying.has(id) ? this.#places.get(id) : undefined);
-    this.#places = new Map(ids.map((id) => [id, placeOf(id) ?? free.shift() ?? this.#next++]));
-    return this.#places;
+    const slotOf = (id: string): number | undefined => (staying.has(id) ? this.#slots.get(id) : undefined);
+    this.#slots = new Map(ids.map((id) => [id, slotOf(id) ?? free.shift() ?? this.#next++]));
+    return this.#slots;
   }
 }

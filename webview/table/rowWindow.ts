@@ -1,16 +1,16 @@
 /** Virtual scrolling for long tables. */
 
 /** Above this many rows, only the visible ones are rendered. */
-export const longAbove = 100;
+export const virtualizationThreshold = 100;
 
 /** Minimum height of a row, including its border. See `theme.css`. */
-const leastRowPx = 27;
+const minRowHeightPx = 27;
 
 /** See the height of `.scroller.long` in `theme.css`. */
-const maxVisibleRows = Math.ceil(620 / leastRowPx);
+const maxVisibleRows = Math.ceil(620 / minRowHeightPx);
 
 /** Extra rows to render above and below the viewport, so that scrolling shows no gaps. */
-const spareRows = 8;
+const overscanRows = 8;
 
 /** The rows to render, and the height of the omitted rows before and after them. */
 export interface VisibleRange {
@@ -27,28 +27,28 @@ export class RowWindow {
   #count = 0;
   #first = 0;
   /** One height for all rows. Measuring each row would make the cost grow with the table. */
-  #rowPx = leastRowPx;
+  #rowPx = minRowHeightPx;
 
   /** @param scroller returns the scroll container, which rendering may replace. */
   constructor(scroller: () => HTMLElement | null) {
     this.#scroller = scroller;
   }
 
-  get isOpen(): boolean {
-    return this.#count > longAbove;
+  get isVirtualized(): boolean {
+    return this.#count > virtualizationThreshold;
   }
 
   setCount(count: number): void {
     this.#count = count;
     // The browser corrects the scroll position of a shortened table only later.
-    this.#first = this.isOpen ? Math.min(this.#first, count - maxVisibleRows) : 0;
+    this.#first = this.isVirtualized ? Math.min(this.#first, count - maxVisibleRows) : 0;
   }
 
   visibleRange(): VisibleRange {
     const count = this.#count;
-    if (!this.isOpen) return { from: 0, to: count, beforePx: 0, afterPx: 0 };
-    const from = Math.max(0, this.#first - spareRows);
-    const to = Math.min(count, this.#first + maxVisibleRows + spareRows);
+    if (!this.isVirtualized) return { from: 0, to: count, beforePx: 0, afterPx: 0 };
+    const from = Math.max(0, this.#first - overscanRows);
+    const to = Math.min(count, this.#first + maxVisibleRows + overscanRows);
     return { from, to, beforePx: from * this.#rowPx, afterPx: (count - to) * this.#rowPx };
   }
 
@@ -56,8 +56,8 @@ export class RowWindow {
   measure(): boolean {
     const rows = [...(this.#scroller()?.querySelectorAll('tbody tr[data-id]') ?? [])];
     const heights = rows.map((row) => row.getBoundingClientRect().height);
-    const rowPx = Math.max(leastRowPx, heights.reduce((sum, px) => sum + px, 0) / heights.length);
-    if (!this.isOpen || rows.length === 0 || rowPx === this.#rowPx) return false;
+    const rowPx = Math.max(minRowHeightPx, heights.reduce((sum, px) => sum + px, 0) / heights.length);
+    if (!this.isVirtualized || rows.length === 0 || rowPx === this.#rowPx) return false;
     this.#rowPx = rowPx;
     return true;
   }
@@ -65,7 +65,7 @@ export class RowWindow {
   /** Reads the scroll position. Returns whether the visible rows changed. */
   hasMoved(): boolean {
     const first = Math.floor((this.#scroller()?.scrollTop ?? 0) / this.#rowPx);
-    if (!this.isOpen || first === this.#first) return false;
+    if (!this.isVirtualized || first === this.#first) return false;
     this.#first = first;
     return true;
   }
@@ -73,9 +73,9 @@ export class RowWindow {
   /** Scrolls a row into view, below the sticky header. */
   scrollTo(index: number): void {
     const scroller = this.#scroller();
-    if (!this.isOpen || scroller === null) return;
+    if (!this.isVirtualized || scroller === null) return;
     const highestPx = index * this.#rowPx;
-    const lowestPx = highestPx + this.#rowPx + leastRowPx - scroller.clientHeight;
+    const lowestPx = highestPx + this.#rowPx + minRowHeightPx - scroller.clientHeight;
     scroller.scrollTop = Math.max(lowestPx, Math.min(highestPx, scroller.scrollTop));
     this.hasMoved();
   }

@@ -1,7 +1,7 @@
 import type { TableBlock, TableChange } from '../../src/contract/page.ts';
-import { act, keepLayout, loadLayout } from '../host.ts';
+import { sendAction, saveLayout, loadLayout } from '../host.ts';
 import { DataTable } from './dataTable.ts';
-import { noLayout, type TableLayout } from './tableItems.ts';
+import { defaultLayout, type TableLayout } from './tableItems.ts';
 
 /** The `<live-table>` element. It receives a full table first, and patches after that. */
 export class TableElement extends HTMLElement {
@@ -13,11 +13,11 @@ export class TableElement extends HTMLElement {
       return;
     }
     const { id, sortedBy } = block.table;
-    const sorted = sortedBy === undefined ? null : { ...noLayout, sort: sortedBy, descending: true };
+    const sorted = sortedBy === undefined ? null : { ...defaultLayout, sort: sortedBy, descending: true };
     this.#table ??= new DataTable(this, {
-      act,
+      sendAction,
       layout: parseLayout(loadLayout(id)) ?? sorted,
-      onDidChangeLayout: (layout) => keepLayout(id, layout),
+      onDidChangeLayout: (layout) => saveLayout(id, layout),
     });
     this.#table.setModel(block.table);
   }

@@ -18,10 +18,10 @@ export interface FrameState {
   /** Whether only the visible rows are rendered. */
   readonly virtual: boolean;
   /** Number of rows that are out of order because sorting is paused while the user is in the table. */
-  readonly wouldMove: number;
+  readonly outOfOrderCount: number;
 }
 
-export interface FrameActs {
+export interface FrameActions {
   /** An empty `group` turns grouping off. */
   readonly setLayout: (change: Partial<TableLayout>) => void;
   readonly sortBy: (column: string) => void;
@@ -29,13 +29,13 @@ export interface FrameActs {
 }
 
 /** Renders the table with an empty `tbody` for its rows. */
-export function tableFrame(model: TableModel, frameState: FrameState, acts: FrameActs): TemplateResult {
-  const { rowCount, ordered, items, layout, virtual, wouldMove } = frameState;
+export function tableFrame(model: TableModel, frameState: FrameState, actions: FrameActions): TemplateResult {
+  const { rowCount, ordered, items, layout, virtual, outOfOrderCount } = frameState;
   const { awaited = 0 } = model;
   const { problems } = ordered;
   const total = ordered.rows.length + awaited;
   const shown = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
-  const canUnfold = items.some((item) => item.kind === 'group' || item.isUnfolded !== null);
+  const canExpand = items.some((item) => item.kind === 'group' || item.isExpanded !== null);
   // Short tables need no controls, except to undo a choice that was made while the table was longer.
   const isLong = rowCount + awaited > shortTableRows;
   return html`<div class="table-head">
@@ -43,15 +43,15 @@ export function tableFrame(model: TableModel, frameState: FrameState, acts: Fram
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
           ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>
-              <button aria-pressed=${layout.problems === true} @click=${() => acts.setLayout({ problems: true })}>${webviewMessages.problemsTab({ count: awaited > 0 ? `${problems}+` : problems })}</button>
-              <button aria-pressed=${layout.problems !== true} @click=${() => acts.setLayout({ problems: false })}>${webviewMessages.allTab({ count: total })}</button>
+              <button aria-pressed=${layout.problems === true} @click=${() => actions.setLayout({ problems: true })}>${webviewMessages.problemsTab({ count: awaited > 0 ? `${problems}+` : problems })}</button>
+              <button aria-pressed=${layout.problems !== true} @click=${() => actions.setLayout({ problems: false })}>${webviewMessages.allTab({ count: total })}</button>
             </div>`
           : nothing
       }
       ${
         model.groupings.length > 0 && (isLong || layout.group !== null)
           ? html`<label class="grouping">${webviewMessages.groupBy()}
-              <select @change=${(event: Event) => acts.setLayout({ group: selectValue(event) })}>
+              <select @change=${(event: Event) => actions.setLayout({ group: selectValue(event) })}>
                 <option value="" ?selected=${layout.group === null}>${webviewMessages.noGrouping()}</option>
                 ${model.groupings.map(({ key, label }) => html`<option value=${key} ?selected=${layout.group === key}>${label}</option>`)}
               </select></label>`
@@ -60,12 +60,12 @@ export function tableFrame(model: TableModel, frameState: FrameState, acts: Fram
       ${
         isLong || layout.filter !== ''
           ? html`<input class="filter" type="search" placeholder=${webviewMessages.filter()} aria-label=${webviewMessages.filterTable({ table: model.title })} .value=${layout.filter}
-              @input=${(event: Event) => acts.setLayout({ filter: inputValue(event) })}>`
+              @input=${(event: Event) => actions.setLayout({ filter: inputValue(event) })}>`
           : nothing
       }
       ${
-        wouldMove > 0
-          ? html`<button class="chip" @click=${() => acts.applyOrder()}>${webviewMessages.resort({ count: wouldMove })}</button>`
+        outOfOrderCount > 0
+          ? html`<button class="chip" @click=${() => actions.applyOrder()}>${webviewMessages.resort({ count: outOfOrderCount })}</button>`
           : nothing
       }
     </div>
@@ -74,12 +74,12 @@ export function tableFrame(model: TableModel, frameState: FrameState, acts: Fram
       items.length === 0
         ? html`<p class="empty">${emptyText(model, frameState)}</p>`
         : html`<div class=${virtual ? 'scroller long' : 'scroller'}>
-            <table role=${canUnfold ? 'treegrid' : virtual ? 'grid' : 'table'} aria-rowcount=${virtual ? items.length + 1 : nothing}>
+            <table role=${canExpand ? 'treegrid' : virtual ? 'grid' : 'table'} aria-rowcount=${virtual ? items.length + 1 : nothing}>
               <caption class="sr">${model.title}</caption>
               <thead><tr aria-rowindex=${virtual ? 1 : nothing} @keydown=${moveInHead}>${model.columns.map(
                 (column, at) => html`<th scope="col" class="p${column.priority} ${column.align ?? ''}"
                   aria-sort=${layout.sort === column.id ? (layout.descending ? 'descending' : 'ascending') : 'none'}>
-                  <button class="sort" tabindex=${at === 0 ? 0 : -1} @click=${() => acts.sortBy(column.id)}>${column.title}${
+                  <button class="sort" tabindex=${at === 0 ? 0 : -1} @click=${() => actions.sortBy(column.id)}>${column.title}${
                     layout.sort === column.id
                       ? html`<span class="codicon codicon-${layout.descending ? 'chevron-down' : 'chevron-up'}" aria-hidden="true"></span>`
                       : nothing

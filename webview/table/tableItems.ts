@@ -12,7 +12,7 @@ export interface TableLayout {
   readonly group: string | null;
 }
 
-export const noLayout: TableLayout = {
+export const defaultLayout: TableLayout = {
   sort: null,
   descending: false,
   filter: '',
@@ -31,7 +31,7 @@ export interface RowItem {
   /** Nesting level, starting at 0. */
   readonly depth: number;
   /** Whether the row's children are shown, or `null` if it has none. */
-  readonly isUnfolded: boolean | null;
+  readonly isExpanded: boolean | null;
 }
 /** A line of the table: a group header or a row. */
 export type Item = GroupItem | RowItem;
@@ -72,24 +72,24 @@ export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, 
 export function visibleItems(
   { rows, steps, problems }: OrderedRows,
   layout: TableLayout,
-  turned: ReadonlySet<string>,
+  toggled: ReadonlySet<string>,
 ): readonly Item[] {
   const words = layout.filter
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
   const problemsOnly = layout.problems === true && problems > 0;
-  const fits = (row: TableRow): boolean => words.every((word) => row.haystack.includes(word));
-  const isFound = (row: TableRow): boolean => fits(row) || (steps.get(row.id)?.some(isFound) ?? false);
+  const matches = (row: TableRow): boolean => words.every((word) => row.haystack.includes(word));
+  const isFound = (row: TableRow): boolean => matches(row) || (steps.get(row.id)?.some(isFound) ?? false);
   const items: Item[] = [];
   const add = (row: TableRow, depth: number): void => {
-    const own = steps.get(row.id);
-    if (own === undefined) {
-      items.push({ kind: 'row', row, depth, isUnfolded: null });
+    const children = steps.get(row.id);
+    if (children === undefined) {
+      items.push({ kind: 'row', row, depth, isExpanded: null });
       return;
     }
-    const shown = !fits(row) ? own.filter(isFound) : turned.has(row.id) ? own : [];
-    items.push({ kind: 'row', row, depth, isUnfolded: shown.length > 0 });
+    const shown = !matches(row) ? children.filter(isFound) : toggled.has(row.id) ? children : [];
+    items.push({ kind: 'row', row, depth, isExpanded: shown.length > 0 });
     for (const step of shown) add(step, depth + 1);
   };
   const found = rows.filter((row) => (!problemsOnly || row.problem) && isFound(row));
@@ -101,13 +101,13 @@ export function visibleItems(
   const groups = Map.groupBy(found, (row) => row.groups[group] ?? '');
   for (const [key, list] of [...groups].sort(([a], [b]) => collator.compare(a, b))) {
     items.push({ kind: 'group', key, count: list.length });
-    if (!turned.has(`group ${key}`)) for (const row of list) add(row, 0);
+    if (!toggled.has(`group ${key}`)) for (const row of list) add(row, 0);
   }
   return items;
 }
 
 /** Returns whether a row's text has changed. Ages and load are ignored, because they change constantly. */
-export function saysOther(before: TableRow, after: TableRow): boolean {
+export function hasTextChanged(before: TableRow, after: TableRow): boolean {
   return Object.entries(after.cells).some(
     ([column, { text, ratio }]) => ratio === undefined && text !== before.cells[column]?.text,
   );

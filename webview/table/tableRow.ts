@@ -10,7 +10,7 @@ import { type GroupItem, itemId, type RowItem } from './tableItems.ts';
 /** Renders the rows and group headers of a table. */
 
 /** A row's index in the whole table, and whether it is the tab stop. */
-export interface LinePlace {
+export interface RowPosition {
   readonly index: number;
   readonly tabIndex: number;
 }
@@ -25,11 +25,11 @@ export interface RowFlags {
   readonly isWide: boolean;
 }
 
-export interface RowActs {
+export interface RowActions {
   readonly focus: (id: string) => void;
   readonly open: (row: TableRow) => void;
   /** Expands or collapses a row or group. */
-  readonly turn: (id: string) => void;
+  readonly toggle: (id: string) => void;
 }
 
 /** Renders a group header, which expands and collapses the group. */
@@ -37,12 +37,12 @@ export function groupRow(
   columnCount: number,
   item: GroupItem,
   isOpen: boolean | null,
-  place: LinePlace,
-  turn: (id: string) => void,
+  place: RowPosition,
+  toggle: (id: string) => void,
 ): TemplateResult {
   const id = itemId(item) ?? '';
   return html`<tr class="group" data-id=${id} aria-rowindex=${place.index + 2} aria-expanded=${isOpen === true} tabindex=${place.tabIndex}
-      @click=${() => turn(id)}>
+      @click=${() => toggle(id)}>
     <th colspan=${columnCount} scope="rowgroup">${arrow(isOpen === true)}${item.key} <span class="count">${item.count}</span></th>
   </tr>`;
 }
@@ -54,9 +54,9 @@ function arrow(isOpen: boolean): TemplateResult {
 /** Renders a row. Values of columns that do not fit move to a second line. */
 export function tableRow(
   columns: TableModel['columns'],
-  { row, depth, isUnfolded }: RowItem,
-  place: LinePlace & RowFlags,
-  acts: RowActs,
+  { row, depth, isExpanded }: RowItem,
+  place: RowPosition & RowFlags,
+  actions: RowActions,
 ): TemplateResult {
   const { deleted } = place;
   const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${place.changed ? ' changed' : ''}${place.active ? ' active' : ''}`;
@@ -71,20 +71,20 @@ export function tableRow(
           rowsOnly: true,
         });
   return html`<tr class=${classes} data-id=${row.id} data-vscode-context=${context} aria-rowindex=${place.index + 2} tabindex=${place.tabIndex}
-      aria-expanded=${isUnfolded ?? nothing} aria-level=${depth > 0 ? depth + 1 : nothing}
-      @click=${() => acts.focus(row.id)} @dblclick=${() => acts.open(row)}>
+      aria-expanded=${isExpanded ?? nothing} aria-level=${depth > 0 ? depth + 1 : nothing}
+      @click=${() => actions.focus(row.id)} @dblclick=${() => actions.open(row)}>
     ${columns.map((column, position) => {
       const cell = row.cells[column.id] ?? { text: '' };
       const classNames = `p${column.priority} ${column.align ?? ''}`;
       return position === 0
         ? html`<th scope="row" class="${classNames} depth-${Math.min(depth, 2)}">${
-            isUnfolded === null ? nothing : twistie(row, isUnfolded, acts)
+            isExpanded === null ? nothing : twistie(row, isExpanded, actions)
           }${
             row.open === undefined
-              ? drawCell(cell)
-              : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, acts)}>${drawCell(cell)}</a>`
+              ? renderCell(cell)
+              : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, actions)}>${renderCell(cell)}</a>`
           }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
-        : html`<td class=${classNames}>${drawCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
+        : html`<td class=${classNames}>${renderCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
     })}
   </tr>`;
 }
@@ -92,7 +92,7 @@ export function tableRow(
 /** Renders the values of the hidden columns below the row's name. */
 function secondLine(columns: TableModel['columns'], { cells }: TableRow): TemplateResult {
   return html`<span class="more">${columns
-    .filter(({ id, priority }) => priority > 1 && saysSomething(cells[id]))
+    .filter(({ id, priority }) => priority > 1 && hasContent(cells[id]))
     .map(
       ({ id, title, priority }) =>
         html`<span class="more-p${priority}">${title} ${renderCellContent(cells[id])}</span>`,
@@ -103,18 +103,18 @@ function secondLine(columns: TableModel['columns'], { cells }: TableRow): Templa
  * Renders the expand arrow. It is hidden from screen readers, because the row has `aria-expanded` and handles the
  * arrow keys.
  */
-function twistie({ id }: TableRow, isOpen: boolean, acts: RowActs): TemplateResult {
-  const turn = (event: Event): void => {
+function twistie({ id }: TableRow, isOpen: boolean, actions: RowActions): TemplateResult {
+  const toggle = (event: Event): void => {
     event.stopPropagation();
-    acts.turn(id);
+    actions.toggle(id);
   };
-  return html`<span class="twistie" aria-hidden="true" @click=${turn} @dblclick=${(event: Event) => event.stopPropagation()}>${arrow(isOpen)}</span>`;
+  return html`<span class="twistie" aria-hidden="true" @click=${toggle} @dblclick=${(event: Event) => event.stopPropagation()}>${arrow(isOpen)}</span>`;
 }
 
-function openFrom(event: Event, row: TableRow, acts: RowActs): void {
+function openFrom(event: Event, row: TableRow, actions: RowActions): void {
   event.preventDefault();
   event.stopPropagation();
-  acts.open(row);
+  actions.open(row);
 }
 
 /** Returns whether the row links to the node that hosts its record. A node's own row does not count. */
@@ -130,35 +130,35 @@ export function spacer(heightPx: number, columns: number): TemplateResult | type
 }
 
 /** Returns whether a cell has a value. Empty cells are omitted from the second line. */
-function saysSomething(cell: Cell | undefined): boolean {
+function hasContent(cell: Cell | undefined): boolean {
   return cell !== undefined && (cell.sinceMs !== undefined || (cell.text !== '' && cell.text !== '–'));
 }
 
 /** @param about the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
 function renderCellContent(cell: Cell | undefined, about = ''): TemplateResult {
-  return html`${cell === undefined ? nothing : drawText(cell)}${
+  return html`${cell === undefined ? nothing : renderCellText(cell)}${
     cell?.marks === undefined ? nothing : html` · ${deadlineTimer(cell.marks, about)}`
   }`;
 }
 
-function drawText({ text, timedText, sinceMs }: Cell): TemplateResult | string {
+function renderCellText({ text, timedText, sinceMs }: Cell): TemplateResult | string {
   return sinceMs === undefined ? text : withAge(timedText ?? defaultTimedText(text), age(sinceMs));
 }
 
 /** Short names such as px-04 must not wrap at their hyphens. Long ones may. */
 const shortName = /^\S{1,20}$/;
 
-function drawCell(cell: Cell, about = ''): TemplateResult {
+function renderCell(cell: Cell, about = ''): TemplateResult {
   const content = renderCellContent(cell, about);
-  const isWhole = shortName.test(cell.text);
+  const isNoWrap = shortName.test(cell.text);
   const hint = cell.hint ?? nothing;
   // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
   // filtering.
   if (cell.icon === undefined && cell.ratio === undefined)
-    return html`<span class=${isWhole ? 'whole' : nothing} title=${hint}>${content}</span>`;
+    return html`<span class=${isNoWrap ? 'whole' : nothing} title=${hint}>${content}</span>`;
   return html`<span class="cell" title=${hint}>${
     cell.icon === undefined ? nothing : toneIcon(cell.icon, cell.tone ?? 'calm')
-  }<span class=${isWhole ? 'whole' : nothing}>${content}</span>${
+  }<span class=${isNoWrap ? 'whole' : nothing}>${content}</span>${
     cell.ratio === undefined
       ? nothing
       : html`<meter min="0" max="1" class=${cell.tone ?? nothing} .value=${cell.ratio} aria-hidden="true"></meter>`

@@ -21,30 +21,30 @@ export function guestIdFor({ model }: Services, argument: unknown): string | und
 export async function chooseGuests(
   services: Services,
   [argument, all]: readonly [unknown, unknown],
-  narrowing: string,
+  queryPrefix: string,
   question: string,
   operation: OperationCommand,
 ): Promise<string[]> {
   const { model } = services;
-  const called = (Array.isArray(all) ? all : [argument]).flatMap((one) => {
-    const row = knownRecordId(model, one) ?? '';
-    return guestIdFor(services, one) ?? (model.resource(row) === undefined ? [] : row);
+  const invokedOn = (Array.isArray(all) ? all : [argument]).flatMap((item) => {
+    const row = knownRecordId(model, item) ?? '';
+    return guestIdFor(services, item) ?? (model.resource(row) === undefined ? [] : row);
   });
-  if (called.length > 0) return called;
+  if (invokedOn.length > 0) return invokedOn;
   const node = model.node(knownRecordId(model, argument) ?? '');
-  const there = node === undefined ? narrowing : `${narrowing} node:"${node.name}"`;
-  const picked = await pickGuest(services, there, question, operation);
+  const query = node === undefined ? queryPrefix : `${queryPrefix} node:"${node.name}"`;
+  const picked = await pickGuest(services, query, question, operation);
   return picked === undefined ? [] : [picked];
 }
 
 /** Prompts the user to search for a guest. Returns `undefined` if the user cancels. */
 export async function pickGuest(
   services: Services,
-  narrowing: string,
+  queryPrefix: string,
   question: string,
   operation?: OperationCommand,
 ): Promise<string | undefined> {
   const { pickBySearch } = await import('./searchPick.ts');
-  const hit = await pickBySearch(services.model, narrowing, question, operation);
+  const hit = await pickBySearch(services.model, queryPrefix, question, operation);
   return hit?.target.kind === 'guest' ? hit.target.guestId : undefined;
 }

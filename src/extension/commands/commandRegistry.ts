@@ -111,7 +111,7 @@ export const commandIds = [
 export type CommandId = (typeof commandIds)[number];
 
 /** An error whose message can be shown to the user as is: it says what failed, why, and what to do. */
-export class OperatorError extends Error {}
+export class UserFacingError extends Error {}
 
 /**
  * Registers a command, and shows any error that it throws with a link to the log. Arguments can come from menus,

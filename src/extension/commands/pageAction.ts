@@ -90,7 +90,7 @@ async function runConnectionAction(
       const plain = withoutHttps(setting);
       if (plain === null) return;
       if (plain.state === 'refused') {
-        await showError(plain.why);
+        await showError(plain.reason);
         return;
       }
       const turnOff = tlsPromptMessages.disableHttpsButton();

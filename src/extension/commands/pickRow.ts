@@ -1,7 +1,7 @@
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { iconFreeText } from '../../ui/text/markdown.ts';
-import { chooseOne } from '../pick.ts';
+import { showQuickPick } from '../pick.ts';
 import { knownRecordId } from './knownRecord.ts';
 
 /** Returns the cluster that a command was invoked on, or prompts for one. */
@@ -15,7 +15,7 @@ export async function pickClusterId(
   if (named !== undefined) return named;
   const entries = model.clusters();
   if (entries.length <= 1) return entries[0]?.id;
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     entries.map((entry) => {
       const quorum = model.context(entry.id)?.quorum;
       return {

@@ -1,9 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
-import type { WriteViews } from '../deletion/writeViews.ts';
-import { chooseOne } from '../pick.ts';
-import { OperatorError } from './commandRegistry.ts';
+import type { ChangeViews } from '../deletion/writeViews.ts';
+import { showQuickPick } from '../pick.ts';
+import { UserFacingError } from './commandRegistry.ts';
 import { editorCommandMessages } from './editorCommandMessages.ts';
 
 /** Selects and calls an aggregator that supports changes. */
@@ -18,16 +18,16 @@ export interface PickedServer {
 
 /** Returns the only aggregator that supports changes, or prompts for one. Returns `undefined` if the user cancels. */
 export async function pickServer(
-  { poller, services }: WriteViews,
+  { poller, services }: ChangeViews,
   placeHolder: string,
 ): Promise<PickedServer | undefined> {
   const servers = poller.snapshots.flatMap(({ connectionId, connectionName, isOffered }): PickedServer[] => {
     const intent = services.registry.active.get(connectionId)?.intent;
     return isOffered === true && intent !== undefined ? [{ connectionId, name: connectionName, intent }] : [];
   });
-  if (servers.length === 0) throw new OperatorError(editorCommandMessages.noJournalServer());
+  if (servers.length === 0) throw new UserFacingError(editorCommandMessages.noJournalServer());
   if (servers.length === 1) return servers[0];
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     servers.map((server) => ({ label: plainText(server.name, 60), server })),
     { placeHolder },
   );
@@ -42,6 +42,6 @@ export async function callServer<T>(
   try {
     return await call(intent);
   } catch (error) {
-    throw new OperatorError(intentSentence(error, name));
+    throw new UserFacingError(intentSentence(error, name));
   }
 }

@@ -31,8 +31,8 @@ export async function saveExport({
     defaultUri: inFirstFolder(fileName),
   });
   if (target === undefined) return;
-  const ending = target.path.toLowerCase();
-  const format = ending.endsWith('.csv') || (isCsvFirst && !ending.endsWith('.json')) ? 'csv' : 'json';
+  const lowerCasePath = target.path.toLowerCase();
+  const format = lowerCasePath.endsWith('.csv') || (isCsvFirst && !lowerCasePath.endsWith('.json')) ? 'csv' : 'json';
   const text = await withProgressNotification(progressTitle, () => read(format));
   await vscode.workspace.fs.writeFile(target, new TextEncoder().encode(text));
   const open = extensionMessages.open();

@@ -11,7 +11,7 @@ import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/
 /** A quick pick that searches all clusters as the user types. */
 
 /** Minimum time between refreshes of the results. Searching a large fleet takes about a tenth of this. */
-const renewEveryMs = 1_000;
+const refreshIntervalMs = 1_000;
 
 interface HitItem extends vscode.QuickPickItem {
   readonly hit?: SearchHit;
@@ -25,34 +25,34 @@ interface HitItem extends vscode.QuickPickItem {
  */
 export function pickBySearch(
   model: FleetModel,
-  narrowing: string,
+  queryPrefix: string,
   placeholder: string,
   operation?: OperationCommand,
 ): Promise<SearchHit | undefined> {
-  const pick = new SearchPick(model, narrowing, placeholder, operation);
+  const pick = new SearchPick(model, queryPrefix, placeholder, operation);
   return pick.result;
 }
 
 class SearchPick implements Disposable {
   readonly result: Promise<SearchHit | undefined>;
   readonly #model: FleetModel;
-  readonly #narrowing: string;
+  readonly #queryPrefix: string;
   readonly #operation: OperationCommand | undefined;
   readonly #pick = vscode.window.createQuickPick<HitItem>();
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #addresses: AddressSearch;
   #shown: SearchResult = { hits: [], total: 0, hint: null };
-  #renewal: Disposable | null = null;
+  #refreshTimer: Disposable | null = null;
 
-  constructor(model: FleetModel, narrowing: string, placeholder: string, operation: OperationCommand | undefined) {
+  constructor(model: FleetModel, queryPrefix: string, placeholder: string, operation: OperationCommand | undefined) {
     this.#model = model;
     this.#operation = operation;
-    this.#narrowing = narrowing;
-    this.#addresses = this.#owned.add(new AddressSearch(model, systemClock, () => this.#renew()));
+    this.#queryPrefix = queryPrefix;
+    this.#addresses = this.#disposables.add(new AddressSearch(model, systemClock, () => this.#refresh()));
     this.#pick.placeholder = placeholder;
     this.#pick.ignoreFocusOut = true;
     this.#pick.onDidChangeValue(() => this.#show(this.#search()));
-    this.#owned.add(model.onDidChange(() => this.#renewSoon()));
+    this.#disposables.add(model.onDidChange(() => this.#scheduleRefresh()));
     this.#show(this.#search());
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
@@ -71,38 +71,38 @@ class SearchPick implements Disposable {
   }
 
   dispose(): void {
-    this.#renewal?.dispose();
-    this.#owned.dispose();
+    this.#refreshTimer?.dispose();
+    this.#disposables.dispose();
     this.#pick.dispose();
   }
 
   #search(): SearchResult {
-    const query = [this.#narrowing, this.#pick.value].filter((part) => part !== '').join(' ');
+    const query = [this.#queryPrefix, this.#pick.value].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
     const operation = this.#operation;
-    const whyOff = (id: string): OperationRejection | null =>
+    const rejectionFor = (id: string): OperationRejection | null =>
       operation === undefined ? null : gateOf(this.#model, id)(operation);
-    const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, whyOff);
+    const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
     const hint = this.#addresses.hint;
     return hint === null ? result : { ...result, hint };
   }
 
-  #renewSoon(): void {
-    this.#renewal ??= systemClock.setTimeout(() => {
-      this.#renewal = null;
-      this.#renew();
-    }, renewEveryMs);
+  #scheduleRefresh(): void {
+    this.#refreshTimer ??= systemClock.setTimeout(() => {
+      this.#refreshTimer = null;
+      this.#refresh();
+    }, refreshIntervalMs);
   }
 
-  #renew(): void {
+  #refresh(): void {
     const before = this.#shown;
     const after = this.#search();
     if (after.hint === before.hint && sameHits(before.hits, after.hits)) return;
     const activeId = this.#pick.activeItems[0]?.hit?.id ?? null;
     this.#pick.keepScrollPosition = true;
     this.#show(after);
-    const stays = activeAfter(before.hits, activeId, after.hits);
-    this.#pick.activeItems = this.#pick.items.filter(({ hit }) => hit !== undefined && hit.id === stays);
+    const nextActiveId = activeAfter(before.hits, activeId, after.hits);
+    this.#pick.activeItems = this.#pick.items.filter(({ hit }) => hit !== undefined && hit.id === nextActiveId);
   }
 
   #show(result: SearchResult): void {

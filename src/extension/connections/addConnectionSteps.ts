@@ -16,7 +16,7 @@ import { promptForTokenId, promptForTokenSecret } from './tokenQuestions.ts';
 type Step = WizardStep<ConnectionDraft>;
 
 /** Applies an answer to the draft and continues, or passes on Back and Escape. */
-function settle<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next' | 'back' | 'cancelled' {
+function applyAnswer<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next' | 'back' | 'cancelled' {
   if (answer === 'back' || answer === 'cancelled') return answer;
   apply(answer.value);
   return 'next';
@@ -41,7 +41,7 @@ const kinds: readonly PickItem<ConnectionDraft['kind']>[] = [
 ];
 
 export const kindStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showPickStep(
       position,
       connectionSetupMessages.selectKind(),
@@ -55,16 +55,16 @@ export const kindStep: Step = async (draft, position) =>
   );
 
 export const aggregatorAddressStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showInputStep(position, {
       prompt: connectionSetupMessages.aggregatorAddressPrompt(),
       placeholder: 'aggregator.example.net:8800',
       value: draft.host === '' ? '' : `${draft.host}:${draft.port}`,
-      check: (text) => addressFault(parseTypedAddress(text)),
+      check: (text) => validateAddress(parseTypedAddress(text)),
     }),
     (text) => {
       const address = parseTypedAddress(text);
-      if ('fault' in address) return;
+      if ('validationError' in address) return;
       draft.host = address.host;
       draft.port = address.port ?? 8800;
       if (address.https !== null) draft.useHttps = address.https;
@@ -72,7 +72,7 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
   );
 
 export const useHttpsStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showPickStep(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
       ...currentFirst(draft.useHttps, {
         on: {
@@ -93,7 +93,7 @@ export const useHttpsStep: Step = async (draft, position) =>
   );
 
 export const verifySslStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showPickStep<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
       ...(verifiesSsl(draft) === null
         ? [{ label: tlsPromptMessages.keepSettings(), description: mixedText(draft), value: 'keep' as const }]
@@ -118,22 +118,22 @@ export const verifySslStep: Step = async (draft, position) =>
 
 /** Describes a draft in which only some nodes are verified. */
 function mixedText({ nodes }: ConnectionDraft): string {
-  const without = nodes.filter(({ verifySsl }) => !verifySsl).map(({ host }) => host);
-  return tlsPromptMessages.partlyVerified({ hosts: without.join(', ') });
+  const unverifiedHosts = nodes.filter(({ verifySsl }) => !verifySsl).map(({ host }) => host);
+  return tlsPromptMessages.partlyVerified({ hosts: unverifiedHosts.join(', ') });
 }
 
 export const nodesStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showInputStep(position, {
       prompt: connectionSetupMessages.nodesPrompt(),
       placeholder: 'pve1.example.net, pve2.example.net:8006',
       value: draft.nodes.map(({ host, port }) => `${host}:${port}`).join(', '),
-      check: (text) => nodesFault(text),
+      check: (text) => validateNodes(text),
     }),
     (text) => {
       const known = draft.nodes;
       draft.nodes = splitNodes(text).flatMap((address) => {
-        if ('fault' in address) return [];
+        if ('validationError' in address) return [];
         const node = draftNode(address.host, address.port ?? 8006);
         return [known.find(({ host, port }) => host === node.host && port === node.port) ?? node];
       });
@@ -144,8 +144,8 @@ export const nodesStep: Step = async (draft, position) =>
  * The limits match those of the setting. Proxmox takes 3 seconds to reject a token, so a shorter timeout would hide
  * that error.
  */
-export const deadlineStep: Step = async (draft, position) =>
-  settle(
+export const timeoutStep: Step = async (draft, position) =>
+  applyAnswer(
     await showInputStep(position, {
       prompt: connectionSetupMessages.timeoutPrompt(),
       value: String(draft.callDeadlineSeconds ?? 5),
@@ -162,7 +162,7 @@ export const deadlineStep: Step = async (draft, position) =>
   );
 
 export const keyStep: Step = async (draft, position) =>
-  settle(
+  applyAnswer(
     await showInputStep(position, {
       prompt: connectionSetupMessages.keyPrompt(),
       password: true,
@@ -174,21 +174,21 @@ export const keyStep: Step = async (draft, position) =>
   );
 
 export const tokenIdStep: Step = async (draft, position) =>
-  settle(await promptForTokenId(position, draft.tokenId), (answer) => {
-    const whole = typeof answer === 'string' ? null : answer;
+  applyAnswer(await promptForTokenId(position, draft.tokenId), (answer) => {
+    const fullToken = typeof answer === 'string' ? null : answer;
     draft.tokenId = typeof answer === 'string' ? answer : answer.id;
-    if (whole !== null) draft.secret = whole.secret;
-    draft.isTokenWhole = whole !== null;
+    if (fullToken !== null) draft.secret = fullToken.secret;
+    draft.hasFullToken = fullToken !== null;
   });
 
 export const tokenSecretStep: Step = async (draft, position) =>
-  settle(await promptForTokenSecret(position, draft.tokenId), ({ id, secret }) => {
+  applyAnswer(await promptForTokenSecret(position, draft.tokenId), ({ id, secret }) => {
     draft.tokenId = id;
     draft.secret = secret;
   });
 
-function addressFault(address: TypedAddress): string | null {
-  if ('fault' in address) return address.fault;
+function validateAddress(address: TypedAddress): string | null {
+  if ('validationError' in address) return address.validationError;
   if (address.host.length > 253) return connectionSetupMessages.hostTooLong();
   return address.port !== null && (address.port < 1 || address.port > 65535)
     ? connectionSetupMessages.portOutOfRange()
@@ -203,11 +203,11 @@ function splitNodes(text: string): TypedAddress[] {
     .map(parseTypedAddress);
 }
 
-function nodesFault(text: string): string | null {
+function validateNodes(text: string): string | null {
   const addresses = splitNodes(text);
   if (addresses.length === 0) return connectionSetupMessages.nodesRequired();
-  const fault = addresses.map(addressFault).find((found) => found !== null);
-  if (fault !== undefined) return fault;
+  const validationError = addresses.map(validateAddress).find((found) => found !== null);
+  if (validationError !== undefined) return validationError;
   return addresses.some((address) => 'https' in address && address.https === false)
     ? connectionSetupMessages.nodesRequireHttps()
     : null;

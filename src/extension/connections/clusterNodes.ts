@@ -10,7 +10,7 @@ export interface ClusterNode {
   readonly node: NodeAddress;
   readonly address: DraftNode;
   /** `false` if the address was discovered from the cluster. */
-  readonly isTyped: boolean;
+  readonly isUserEntered: boolean;
 }
 
 /**
@@ -22,7 +22,7 @@ export function nodesOfCluster(
   endpoints: readonly ProbedEndpoint[],
   { nodes }: ClusterAddresses,
 ): ClusterNode[] {
-  const leadsTo = (address: DraftNode, node: NodeAddress): boolean =>
+  const resolvesTo = (address: DraftNode, node: NodeAddress): boolean =>
     endpoints.some((endpoint) => endpoint.node === node.name && isEndpoint(address, endpoint.address)) ||
     address.host === node.address ||
     node.names.includes(address.host);
@@ -30,15 +30,15 @@ export function nodesOfCluster(
   // nodes.
   const port = typed[0]?.port ?? 8006;
   return nodes.flatMap((node): ClusterNode[] => {
-    const known = typed.find((address) => leadsTo(address, node));
-    if (known !== undefined) return [{ node, address: known, isTyped: true }];
+    const known = typed.find((address) => resolvesTo(address, node));
+    if (known !== undefined) return [{ node, address: known, isUserEntered: true }];
     const host = node.names[0] ?? node.address;
-    return host === null ? [] : [{ node, address: draftNode(host, port), isTyped: false }];
+    return host === null ? [] : [{ node, address: draftNode(host, port), isUserEntered: false }];
   });
 }
 
 /** Returns whether the cluster's CA signed the certificate of at least one node. */
-export function canVouch({ nodes, authority }: ClusterAddresses): boolean {
+export function hasCaSignedNodes({ nodes, authority }: ClusterAddresses): boolean {
   return authority !== null && nodes.some(({ signedByCluster }) => signedByCluster === true);
 }
 
@@ -52,7 +52,7 @@ export function trustAuthority(
   authorityPem: string,
 ): void {
   draft.ca = authorityPem;
-  draft.nodes = withAll(draft.nodes, nodes, ({ node, address }) =>
+  draft.nodes = mergeNodes(draft.nodes, nodes, ({ node, address }) =>
     node.signedByCluster === false ? address : draftNode(address.host, address.port),
   );
 }
@@ -60,7 +60,7 @@ export function trustAuthority(
 /** Adds all nodes to the draft and pins each to the certificate that the cluster reports for it. */
 export function trustEachNode(draft: TrustedNodes, nodes: readonly ClusterNode[]): void {
   draft.ca = undefined;
-  draft.nodes = withAll(draft.nodes, nodes, ({ node, address }) =>
+  draft.nodes = mergeNodes(draft.nodes, nodes, ({ node, address }) =>
     node.fingerprint256 === null ? address : pinned(address, node.fingerprint256),
   );
 }
@@ -70,7 +70,7 @@ export function pinned({ host, port }: DraftNode, fingerprint: string): DraftNod
   return { ...draftNode(host, port), fingerprint };
 }
 
-function withAll(
+function mergeNodes(
   typed: readonly DraftNode[],
   nodes: readonly ClusterNode[],
   change: (node: ClusterNode) => DraftNode,
@@ -80,6 +80,6 @@ function withAll(
       const node = nodes.find((candidate) => candidate.address === address);
       return node === undefined ? address : change(node);
     }),
-    ...nodes.filter(({ isTyped }) => !isTyped).map(change),
+    ...nodes.filter(({ isUserEntered }) => !isUserEntered).map(change),
   ];
 }

@@ -28,7 +28,7 @@ export interface ConnectionDraft {
   callDeadlineSeconds: number | undefined;
   tokenId: string;
   /** Whether the secret was entered together with the ID, so that its step is skipped. */
-  isTokenWhole: boolean;
+  hasFullToken: boolean;
   /** The API key, or the secret part of the token. */
   secret: string;
 }
@@ -51,10 +51,10 @@ export function verifiesSsl(draft: ConnectionDraft): boolean | null {
 export function chooseTls(
   draft: ConnectionDraft,
   choice: Partial<Pick<DraftNode, 'verifySsl' | 'fingerprint' | 'caFile'>>,
-  isMeant: (node: DraftNode) => boolean = () => true,
+  isTarget: (node: DraftNode) => boolean = () => true,
 ): void {
   if (draft.kind === 'aggregator') Object.assign(draft, choice);
-  draft.nodes = draft.nodes.map((node) => (isMeant(node) ? { ...node, ...choice } : node));
+  draft.nodes = draft.nodes.map((node) => (isTarget(node) ? { ...node, ...choice } : node));
 }
 
 /** Creates a draft with default values. */
@@ -74,7 +74,7 @@ export function emptyDraft(): ConnectionDraft {
     ca: undefined,
     callDeadlineSeconds: undefined,
     tokenId: '',
-    isTokenWhole: false,
+    hasFullToken: false,
     secret: '',
   };
 }
@@ -154,27 +154,27 @@ export function settingToDraft(setting: ConnectionSetting): ConnectionDraft {
 /** The scheme, host and port of an address that the user typed, or a validation error. */
 export type TypedAddress =
   | { readonly host: string; readonly port: number | null; readonly https: boolean | null }
-  | { readonly fault: string };
+  | { readonly validationError: string };
 
 /** Parses `host`, `host:port`, `[v6]:port` and URLs. */
 export function parseTypedAddress(text: string): TypedAddress {
   const typed = text.trim();
-  if (typed === '') return { fault: connectionSetupMessages.addressRequired() };
+  if (typed === '') return { validationError: connectionSetupMessages.addressRequired() };
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(typed)?.[1]?.toLowerCase() ?? null;
   if (scheme !== null && scheme !== 'http' && scheme !== 'https')
-    return { fault: connectionSetupMessages.schemeUnsupported({ scheme }) };
+    return { validationError: connectionSetupMessages.schemeUnsupported({ scheme }) };
   let url: URL;
   try {
     url = new URL(scheme === null ? `http://${bracketed(typed)}` : typed);
   } catch {
-    if (/[^:]:\d{5,}\/?$/.test(typed)) return { fault: connectionSetupMessages.portOutOfRange() };
+    if (/[^:]:\d{5,}\/?$/.test(typed)) return { validationError: connectionSetupMessages.portOutOfRange() };
     return {
-      fault: connectionSetupMessages.addressInvalid(),
+      validationError: connectionSetupMessages.addressInvalid(),
     };
   }
   if (url.username !== '' || url.password !== '')
     return {
-      fault: connectionSetupMessages.addressHasCredentials(),
+      validationError: connectionSetupMessages.addressHasCredentials(),
     };
   const explicitPort = /:(\d+)$/.exec(scheme === null ? bracketed(typed) : url.host)?.[1];
   const port =

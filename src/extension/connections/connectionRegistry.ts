@@ -6,7 +6,7 @@ import type { ConsoleClient } from '../../client/consoleClient.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import type { NetBoxClient } from '../../client/netboxClient.ts';
 import type { ConnectionSetting, ParsedConnections, SettingProblem } from '../settings/connectionSettings.ts';
-import { setUserValue, userValue } from '../settings/userValue.ts';
+import { setUserSetting, getUserSetting } from '../settings/userValue.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
 import type { OpenedConnection } from './openConnection.ts';
 
@@ -28,9 +28,9 @@ export interface ActiveConnection {
 }
 
 /** The lazily loaded functions that the registry depends on. */
-export interface ConnectionParts {
+export interface ConnectionBackend {
   parse(value: unknown): ParsedConnections;
-  keepUnusable(before: unknown, setting: ConnectionSetting): unknown;
+  preserveInvalidClusters(before: unknown, setting: ConnectionSetting): unknown;
   open(setting: ConnectionSetting, onRemovedElsewhere: () => void): OpenedConnection;
 }
 
@@ -39,13 +39,13 @@ export interface ConnectionParts {
  * connection is reopened. When a secret changes, the connection reconnects and keeps its data.
  */
 export class ConnectionRegistry implements Disposable {
-  #parts: ConnectionParts | null = null;
+  #backend: ConnectionBackend | null = null;
   readonly #secrets: ConnectionSecrets;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #active = new Map<string, ActiveConnection & { readonly opened: OpenedConnection }>();
   readonly #changed = new Emitter<void>();
   #isDisposed = false;
-  #needs = 0;
+  #leaseCount = 0;
   readonly #watches = new Map<string, Disposable>();
   /** Demos that another window has removed. A browser tab may not see the changed settings until it is reloaded. */
   readonly #removedElsewhere = new Set<string>();
@@ -59,18 +59,18 @@ export class ConnectionRegistry implements Disposable {
   readonly ready: Promise<void>;
 
   /** @param load loads the backend, which activation does not have to wait for. */
-  constructor(secrets: ConnectionSecrets, load: () => Promise<ConnectionParts>) {
+  constructor(secrets: ConnectionSecrets, load: () => Promise<ConnectionBackend>) {
     this.#secrets = secrets;
-    this.#owned.add(
+    this.#disposables.add(
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (!event.affectsConfiguration(`${section}.${listKey}`)) return;
         this.#removedElsewhere.clear();
         this.#read();
       }),
     );
-    this.#owned.add(secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.renew()));
-    this.ready = load().then((parts) => {
-      this.#parts = parts;
+    this.#disposables.add(secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.reloadCredentials()));
+    this.ready = load().then((backend) => {
+      this.#backend = backend;
       if (!this.#isDisposed) this.#read();
     });
   }
@@ -79,12 +79,12 @@ export class ConnectionRegistry implements Disposable {
    * Keeps all current and future connections streaming until the result is disposed. Without such a lease, nothing is
    * fetched.
    */
-  need(): Disposable {
-    this.#needs += 1;
-    if (this.#needs === 1) for (const active of this.#active.values()) this.#watch(active);
+  acquireData(): Disposable {
+    this.#leaseCount += 1;
+    if (this.#leaseCount === 1) for (const active of this.#active.values()) this.#watch(active);
     return toDisposable(() => {
-      this.#needs -= 1;
-      if (this.#needs > 0) return;
+      this.#leaseCount -= 1;
+      if (this.#leaseCount > 0) return;
       for (const watch of this.#watches.values()) watch.dispose();
       this.#watches.clear();
     });
@@ -113,34 +113,34 @@ export class ConnectionRegistry implements Disposable {
     const list = rawList();
     const index = list.findIndex((entry) => hasId(entry, setting.id));
     if (index === -1) list.push(setting);
-    else list[index] = this.#parts?.keepUnusable(list[index], setting) ?? setting;
+    else list[index] = this.#backend?.preserveInvalidClusters(list[index], setting) ?? setting;
     await writeList(list);
     if (this.#removedElsewhere.delete(setting.id)) this.#read();
   }
 
   /** Restarts the built-in aggregators with the current configuration. */
-  renewEmbedded(): void {
-    for (const { setting, opened } of this.#active.values()) if (setting.kind === 'proxmox') opened.renew();
+  restartEmbedded(): void {
+    for (const { setting, opened } of this.#active.values()) if (setting.kind === 'proxmox') opened.reloadCredentials();
   }
 
   /** Removes the entry and its secret. */
   async remove(connectionId: string): Promise<void> {
     // Delete the secret first: if that fails, the entry must stay too.
-    await this.#secrets.forget(connectionId);
+    await this.#secrets.delete(connectionId);
     await writeList(rawList().filter((entry) => !hasId(entry, connectionId)));
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#owned.dispose();
+    this.#disposables.dispose();
     for (const active of this.#active.values()) active.opened.dispose();
     this.#active.clear();
     this.#changed.dispose();
   }
 
   #read(): void {
-    if (this.#parts === null) return;
-    const { connections: listed, problems } = this.#parts.parse(userValue(listKey));
+    if (this.#backend === null) return;
+    const { connections: listed, problems } = this.#backend.parse(getUserSetting(listKey));
     const connections = listed.filter(({ id }) => !this.#removedElsewhere.has(id));
     const before = new Map(this.#settings.map((setting) => [setting.id, JSON.stringify(setting)]));
     this.#settings = connections;
@@ -154,8 +154,8 @@ export class ConnectionRegistry implements Disposable {
     for (const [id, setting] of desired) {
       if (this.#active.has(id) && before.get(id) === JSON.stringify(setting)) continue;
       this.#close(id);
-      this.#openNow(
-        this.#parts.open(setting, () => this.#drop(id)),
+      this.#activate(
+        this.#backend.open(setting, () => this.#drop(id)),
         setting,
       );
     }
@@ -169,7 +169,7 @@ export class ConnectionRegistry implements Disposable {
     this.#read();
   }
 
-  #openNow(opened: OpenedConnection, setting: ConnectionSetting): void {
+  #activate(opened: OpenedConnection, setting: ConnectionSetting): void {
     const active = {
       setting,
       opened,
@@ -187,7 +187,7 @@ export class ConnectionRegistry implements Disposable {
   #watch({ setting, connection }: ActiveConnection): void {
     this.#watches.get(setting.id)?.dispose();
     this.#watches.delete(setting.id);
-    if (this.#needs > 0) this.#watches.set(setting.id, connection.watch());
+    if (this.#leaseCount > 0) this.#watches.set(setting.id, connection.watch());
   }
 
   #close(connectionId: string): void {
@@ -199,12 +199,12 @@ export class ConnectionRegistry implements Disposable {
 }
 
 function rawList(): unknown[] {
-  const value = userValue(listKey);
+  const value = getUserSetting(listKey);
   return Array.isArray(value) ? [...value] : [];
 }
 
 async function writeList(list: readonly unknown[]): Promise<void> {
-  await setUserValue(listKey, list);
+  await setUserSetting(listKey, list);
 }
 
 function hasId(entry: unknown, id: string): boolean {

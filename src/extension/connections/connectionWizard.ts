@@ -7,7 +7,7 @@ import { showModal, withProgressNotification } from '../messages.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
-  deadlineStep,
+  timeoutStep,
   keyStep,
   kindStep,
   nodesStep,
@@ -48,7 +48,7 @@ export interface WizardOptions {
   /** Returns the secret to test with if the draft has none, as when editing a connection. */
   readonly storedSecret: () => Promise<SecretReadResult>;
   /** Called with a secret before it is tested, so that the log can redact it. */
-  readonly noteSecret: (secret: ConnectionSecret) => void;
+  readonly registerSecret: (secret: ConnectionSecret) => void;
 }
 
 /** State that the steps share. */
@@ -92,7 +92,7 @@ export async function runConnectionWizard(
     current.draft.ca = current.typed.ca;
     return nodeTrustStep(current.draft, position, current.typed.cluster, async () => {
       const outcome = await probeDraft(current.draft, options);
-      if (isGood(outcome)) current.probe = outcome;
+      if (isSuccessful(outcome)) current.probe = outcome;
       if (current.probe !== null) proposeNames(current.draft, current.probe);
       return outcome;
     });
@@ -103,7 +103,7 @@ export async function runConnectionWizard(
     ...(scope.includeSecretSteps ? secretSteps(current).map(onDraft) : []),
     probe,
     ...(current.kind === 'proxmox' ? [nodes] : []),
-    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [onDraft(deadlineStep)] : []),
+    ...(current.kind === 'proxmox' && !scope.includeKindStep ? [onDraft(timeoutStep)] : []),
     onDraft(nameStep(state)),
   ]);
 }
@@ -132,7 +132,7 @@ const newNodesStep: WizardStep<ConnectionDraft> = async (draft, position) => {
 function secretSteps(draft: ConnectionDraft): WizardStep<ConnectionDraft>[] {
   if (draft.kind === 'aggregator') return [keyStep];
   if (draft.kind !== 'proxmox') return [];
-  return draft.isTokenWhole ? [tokenIdStep] : [tokenIdStep, tokenSecretStep];
+  return draft.hasFullToken ? [tokenIdStep] : [tokenIdStep, tokenSecretStep];
 }
 
 type ProbeChoice = 'save' | 'again' | 'back' | 'pin' | 'caFile' | 'unverified';
@@ -142,11 +142,11 @@ async function probeStep(
   position: StepPosition,
   options: WizardOptions,
 ): Promise<'next' | 'back' | 'cancelled'> {
-  if (position.isBack && isGood(state.probe)) return 'back';
+  if (position.isBack && isSuccessful(state.probe)) return 'back';
   for (;;) {
     const probe = await probeDraft(state.draft, options);
     state.probe = probe;
-    if (isGood(probe)) {
+    if (isSuccessful(probe)) {
       proposeNames(state.draft, probe);
       return 'next';
     }
@@ -161,11 +161,11 @@ async function probeStep(
 /** Prompts for what to do after a failed test. A quick pick shows only one line, so an item opens the full message. */
 async function promptAfterFailure(
   position: StepPosition,
-  { what, more, error }: Failure,
+  { what, details, error }: Failure,
 ): Promise<StepAnswer<ProbeChoice>> {
   const explain = {
     label: `$(info) ${connectionSetupMessages.showFullMessage()}`,
-    detail: more,
+    detail: details,
     value: 'explain' as const,
   };
   const choices = choicesFor(error);
@@ -175,11 +175,11 @@ async function promptAfterFailure(
     const answer = await showPickStep<ProbeChoice | 'explain'>(position, what, items);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value !== 'explain') return { value: answer.value };
-    await showModal(what, more);
+    await showModal(what, details);
   }
 }
 
-function isGood(probe: ProbeResult | null): boolean {
+function isSuccessful(probe: ProbeResult | null): boolean {
   return probe?.state === 'reached' && probe.clusters.every((cluster) => cluster.error === null);
 }
 
@@ -237,7 +237,7 @@ async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promi
   if (draft.kind === 'proxmox' && draft.secret !== '') draft.clusterName = clusterNameFrom(draft);
   const setting = draftToSetting({ ...draft, name: draft.name || 'test' }, 'test');
   const secret = draft.secret === '' ? null : draftToSecret(draft);
-  if (secret !== null) options.noteSecret(secret);
+  if (secret !== null) options.registerSecret(secret);
   const secrets = {
     read: (): Promise<SecretReadResult> =>
       secret === null ? options.storedSecret() : Promise.resolve({ state: 'found', secret }),
@@ -266,7 +266,7 @@ interface Failure {
   /** One short sentence that says what failed. */
   readonly what: string;
   /** The cause and the next step. */
-  readonly more: string;
+  readonly details: string;
   readonly error: FleetError | null;
 }
 
@@ -281,14 +281,14 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
       what: (isStopped ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
         name: plainText(connectionName, 60),
       }),
-      more: isStopped
+      details: isStopped
         ? connectionSetupMessages.testCanceledNextStep()
         : connectionSetupMessages.testTimedOutNextStep(),
       error,
     };
   }
   const { source: who, summary: what, cause: why, nextStep: next } = explainFleetError(error, { connectionName, clusterName: failed?.name });
-  return { what: `${who}: ${what}`, more: why === null ? next : `${why} ${next}`, error };
+  return { what: `${who}: ${what}`, details: why === null ? next : `${why} ${next}`, error };
 }
 
 function choicesFor(error: FleetError | null): PickItem<ProbeChoice>[] {
@@ -361,13 +361,13 @@ function describeProbe(probe: ProbeResult | null): string[] {
   const clusters = probe.clusters.map((cluster) =>
     connectionSetupMessages.clusterWithNodes({ name: plainText(cluster.name, 40), count: cluster.nodeCount }),
   );
-  const silent = probe.clusters.flatMap(({ endpoints }) =>
+  const unreachable = probe.clusters.flatMap(({ endpoints }) =>
     endpoints.flatMap(({ address, error }) => (error === null ? [] : [address])),
   );
   return [
     connectionSetupMessages.foundClusters({ clusters: clusters.join(', ') }),
-    ...(silent.length === 0
+    ...(unreachable.length === 0
       ? []
-      : [connectionSetupMessages.unreachableAddresses({ addresses: plainText(silent.join(', '), 120) })]),
+      : [connectionSetupMessages.unreachableAddresses({ addresses: plainText(unreachable.join(', '), 120) })]),
   ];
 }

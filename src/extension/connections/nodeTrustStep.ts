@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { ClusterAddresses, ClusterAuthority } from '../../contract/model/clusterAddresses.ts';
 import {
   type ClusterNode,
-  canVouch,
+  hasCaSignedNodes,
   nodesOfCluster,
   pinned,
   trustAuthority,
@@ -50,7 +50,7 @@ export async function nodeTrustStep(
     const tried = outcome.state === 'reached' ? outcome.clusters[0] : undefined;
     if (tried !== undefined) {
       await promptForRejectedCertificates(draft, tried, nodes);
-      leaveOutUnreachable(draft, tried, nodes);
+      removeUnreachable(draft, tried, nodes);
       return 'next';
     }
     Object.assign(draft, typed);
@@ -70,11 +70,11 @@ function choicesFor(
   nodes: readonly ClusterNode[],
 ): PickItem<Choice>[] {
   const { authority } = addresses;
-  const isMissing = nodes.some(({ isTyped }) => !isTyped);
+  const hasUnlistedNodes = nodes.some(({ isUserEntered }) => !isUserEntered);
   const isPinned = draft.nodes.some(({ fingerprint }) => fingerprint !== undefined);
   const items: PickItem<Choice>[] = [];
   // If the draft already trusts the CA, this choice is useful only for adding nodes.
-  if (authority !== null && canVouch(addresses) && (isMissing || isPinned)) {
+  if (authority !== null && hasCaSignedNodes(addresses) && (hasUnlistedNodes || isPinned)) {
     items.push({
       label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
       description: tlsPromptMessages.trustAuthorityDescription(),
@@ -82,7 +82,7 @@ function choicesFor(
       value: 'authority',
     });
   }
-  if (isMissing) {
+  if (hasUnlistedNodes) {
     items.push({
       label: `$(key) ${tlsPromptMessages.trustEachNodeItem()}`,
       description: tlsPromptMessages.renewalDescription(),
@@ -93,7 +93,7 @@ function choicesFor(
   if (items.length === 0) return items;
   const hosts = draft.nodes.map(({ host }) => plainText(host, 60)).join(', ');
   // If all nodes are already listed, the default is to keep the current settings.
-  return isMissing
+  return hasUnlistedNodes
     ? [
         ...items,
         {
@@ -150,20 +150,20 @@ async function promptForRejectedCertificates(
  * Removes discovered nodes that are online but unreachable from here. Their addresses are on a private cluster
  * network.
  */
-function leaveOutUnreachable(
+function removeUnreachable(
   draft: ConnectionDraft,
   { endpoints }: ProbedCluster,
   nodes: readonly ClusterNode[],
 ): void {
-  const isSilent = (address: DraftNode): boolean => {
+  const isUnreachable = (address: DraftNode): boolean => {
     const endpoint: ProbedEndpoint | undefined = endpoints.find((tried) =>
       isEndpoint(address, tried.address),
     );
     return endpoint?.error != null && endpoint.error.certificate === null;
   };
-  const found = nodes.filter(({ isTyped, node }) => !isTyped && node.online === true);
+  const found = nodes.filter(({ isUserEntered, node }) => !isUserEntered && node.online === true);
   draft.nodes = draft.nodes.filter(
-    (address) => !(isSilent(address) && found.some((node) => isSameAddress(node.address, address))),
+    (address) => !(isUnreachable(address) && found.some((node) => isSameAddress(node.address, address))),
   );
 }
 

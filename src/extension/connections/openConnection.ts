@@ -33,7 +33,7 @@ export interface OpenedConnection extends Disposable {
   /** Client for the terminals and screens of guests and nodes. */
   readonly consoles: ConsoleClient;
   /** Reconnects with the current secret and keeps the cached data. */
-  readonly renew: () => void;
+  readonly reloadCredentials: () => void;
   /** Stops the processes that would outlive the window. Call it when the connection is removed or disabled. */
   readonly end: () => void;
   readonly simulatorAdmin: () => Promise<{ readonly url: string; readonly token: string } | null>;
@@ -89,8 +89,8 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     consoles: createConsoleClient(() => client.get()),
     simulatorAdmin: async () => (await client.embedded?.server())?.simulatorAdmin ?? null,
     identities: () => client.identities(),
-    renew() {
-      client.renew();
+    reloadCredentials() {
+      client.reloadCredentials();
       connection.reconnect();
     },
     end() {
@@ -109,17 +109,17 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
 interface LazyClient extends Disposable {
   get(): Promise<HttpClient>;
   /** Discards any client that was created with the old secret. */
-  renew(): void;
+  reloadCredentials(): void;
   readonly embedded: EmbeddedClient | null;
   identities(): Promise<Identities | null>;
 }
 
 function createClient(setting: ConnectionSetting, options: OpenConnectionOptions): LazyClient {
   if (setting.kind === 'aggregator') {
-    let made: Promise<HttpClient> | null = null;
+    let cached: Promise<HttpClient> | null = null;
     const release = (): void => {
-      const old = made;
-      made = null;
+      const old = cached;
+      cached = null;
       void old?.then(
         (client) => client.dispose(),
         () => undefined,
@@ -129,15 +129,15 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
       embedded: null,
       identities: () => Promise.resolve(null),
       get: () => {
-        if (made !== null) return made;
-        const making = connectAggregator(setting, options).catch((error: unknown) => {
-          if (made === making) made = null;
+        if (cached !== null) return cached;
+        const pending = connectAggregator(setting, options).catch((error: unknown) => {
+          if (cached === pending) cached = null;
           throw error;
         });
-        made = making;
-        return making;
+        cached = pending;
+        return pending;
       },
-      renew: release,
+      reloadCredentials: release,
       dispose: release,
     };
   }
@@ -160,9 +160,9 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
       host,
     );
   };
-  let acting: string | null = null;
+  let selectedActor: string | null = null;
   const identityOf = ({ identities, lastActor }: EmbeddedAggregator): EmbeddedIdentity =>
-    identities.find(({ actor }) => actor === (acting ?? lastActor)) ?? identities[0];
+    identities.find(({ actor }) => actor === (selectedActor ?? lastActor)) ?? identities[0];
   const embedded = new EmbeddedClient(start, (server) =>
     connectEmbedded(server.url, () => identityOf(server).apiKey, options.logger),
   );
@@ -175,13 +175,13 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         actors: server.identities.map(({ actor }) => actor),
         current: identityOf(server).actor,
         use(actor) {
-          acting = actor;
-          server.noteActor?.(actor);
+          selectedActor = actor;
+          server.saveActor?.(actor);
         },
       };
     },
     get: async () => embedded,
-    renew: () => embedded.restart(),
+    reloadCredentials: () => embedded.restart(),
     dispose: () => embedded.dispose(),
   };
 }
@@ -254,10 +254,10 @@ export async function proxmoxConfig(
   const secretResult = await secrets.read(setting.id);
   if (secretResult.state === 'unreadable') throw secretError(secretResult.reason);
   const tokens = secretResult.state === 'found' && secretResult.secret.kind === 'proxmox' ? secretResult.secret.tokens : {};
-  const without = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
-  if (without.length === setting.clusters.length)
+  const withoutToken = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
+  if (withoutToken.length === setting.clusters.length)
     throw secretError(
-      extensionMessages.tokenNotStored({ clusters: without.map(({ name }) => name).join(', ') }),
+      extensionMessages.tokenNotStored({ clusters: withoutToken.map(({ name }) => name).join(', ') }),
     );
   const { callDeadlineSeconds } = setting;
   return {

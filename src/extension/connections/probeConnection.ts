@@ -41,12 +41,12 @@ export type ProbeResult =
   | { readonly state: 'stopped' };
 
 /** Default timeout for the whole test. */
-const probeDeadlineMs = 20_000;
+const probeTimeoutMs = 20_000;
 
 /** Extends the timeout for slow clusters, to allow for startup and two consecutive API calls. */
-function deadlineOf(setting: ConnectionSetting): number {
+function probeTimeoutFor(setting: ConnectionSetting): number {
   const callS = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
-  return Math.max(probeDeadlineMs, 2_000 * callS + 10_000);
+  return Math.max(probeTimeoutMs, 2_000 * callS + 10_000);
 }
 
 /**
@@ -59,8 +59,8 @@ export async function probeConnection(
   signal: AbortSignal,
   { withAddresses = false } = {},
 ): Promise<ProbeResult> {
-  const owned = new DisposableStore();
-  const { connection } = owned.add(openConnection(setting, { ...options, storeFolder: null }));
+  const disposables = new DisposableStore();
+  const { connection } = disposables.add(openConnection(setting, { ...options, storeFolder: null }));
   try {
     const result = await new Promise<ProbeResult>((resolve) => {
       /** The partial result to return on timeout, if some addresses have not responded. */
@@ -90,17 +90,17 @@ export async function probeConnection(
           })),
         };
         // Quorum is reported as soon as one address responds, so wait for the others.
-        const isAwaited = clusters.some(
+        const hasPendingEndpoints = clusters.some(
           ({ freshness, endpoints }) =>
             freshness.error === null && endpoints.some(({ state: reported }) => reported === 'never'),
         );
-        if (setting.kind !== 'proxmox' || !isAwaited) resolve(reached);
+        if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(reached);
       };
-      owned.add(connection.onDidChangeState(check));
-      owned.add(connection.store.onDidChange(check));
-      owned.add(systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), deadlineOf(setting)));
+      disposables.add(connection.onDidChangeState(check));
+      disposables.add(connection.store.onDidChange(check));
+      disposables.add(systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), probeTimeoutFor(setting)));
       signal.addEventListener('abort', () => resolve({ state: 'stopped' }), { once: true });
-      owned.add(connection.watch());
+      disposables.add(connection.watch());
       check();
     });
     if (!withAddresses || result.state !== 'reached') return result;
@@ -110,7 +110,7 @@ export async function probeConnection(
     }));
     return { ...result, clusters: await Promise.all(clusters) };
   } finally {
-    owned.dispose();
+    disposables.dispose();
   }
 }
 

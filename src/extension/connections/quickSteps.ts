@@ -51,7 +51,7 @@ export function showPickStep<T>(
   });
 }
 
-export interface TextQuestion {
+export interface InputStepOptions {
   readonly prompt: string;
   readonly placeholder?: string;
   readonly value?: string;
@@ -59,13 +59,13 @@ export interface TextQuestion {
   /** Returns a validation error, or `null` if the value is valid. Runs on Enter. Typing clears the error. */
   readonly check: (value: string) => string | null;
   /** Returns whether to accept a value without waiting for Enter, so that a pasted secret does not stay visible. */
-  readonly takesAtOnce?: (value: string) => boolean;
+  readonly acceptsImmediately?: (value: string) => boolean;
   /** Returns why an invalid value must not stay visible, in which case the box is cleared. Returns `null` otherwise. */
-  readonly clears?: (value: string) => string | null;
+  readonly reasonToClear?: (value: string) => string | null;
 }
 
 /** Shows an input box step. */
-export function showInputStep(position: StepPosition, question: TextQuestion): Promise<StepAnswer<string>> {
+export function showInputStep(position: StepPosition, question: InputStepOptions): Promise<StepAnswer<string>> {
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title: position.title, prompt: question.prompt });
   box.step = position.step;
@@ -81,20 +81,20 @@ export function showInputStep(position: StepPosition, question: TextQuestion): P
       box.dispose();
     };
     box.onDidTriggerButton(() => answer('back'));
-    let whyCleared: string | null = null;
+    let clearReason: string | null = null;
     box.onDidChangeValue((text) => {
-      if (question.takesAtOnce?.(text.trim()) === true) return answer({ value: text.trim() });
+      if (question.acceptsImmediately?.(text.trim()) === true) return answer({ value: text.trim() });
       // Clearing the box fires this event again, which must not remove the message.
-      if (text === '' && whyCleared !== null) return;
-      whyCleared = question.clears?.(text.trim()) ?? null;
-      if (whyCleared !== null) box.value = '';
-      setInputBoxText(box, { validationMessage: whyCleared ?? '' });
+      if (text === '' && clearReason !== null) return;
+      clearReason = question.reasonToClear?.(text.trim()) ?? null;
+      if (clearReason !== null) box.value = '';
+      setInputBoxText(box, { validationMessage: clearReason ?? '' });
     });
     box.onDidAccept(() => {
       const value = box.value.trim();
-      const fault = question.check(value);
-      if (fault === null) answer({ value });
-      else setInputBoxText(box, { validationMessage: fault });
+      const validationError = question.check(value);
+      if (validationError === null) answer({ value });
+      else setInputBoxText(box, { validationMessage: validationError });
     });
     box.onDidHide(() => answer('cancelled'));
     box.show();

@@ -13,21 +13,21 @@ export function withoutVerify(setting: ConnectionSetting, endpoint: string | nul
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: false };
   if (setting.kind !== 'proxmox') return null;
   const all = setting.clusters.flatMap(({ endpoints }) => endpoints);
-  const meant = all.length === 1 ? all : all.filter((candidate) => isEndpoint(candidate, endpoint));
-  if (meant.length === 0) return null;
+  const targets = all.length === 1 ? all : all.filter((candidate) => isEndpoint(candidate, endpoint));
+  if (targets.length === 0) return null;
   return {
     ...setting,
     clusters: setting.clusters.map((cluster) => ({
       ...cluster,
       endpoints: cluster.endpoints.map((candidate) =>
-        meant.includes(candidate) ? { ...candidate, verifySsl: false } : candidate,
+        targets.includes(candidate) ? { ...candidate, verifySsl: false } : candidate,
       ),
     })),
   };
 }
 
 /** Turns on certificate verification for every endpoint of a connection. */
-export function everythingVerified(setting: ConnectionSetting): ConnectionSetting {
+export function withFullVerification(setting: ConnectionSetting): ConnectionSetting {
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: true };
   if (setting.kind !== 'proxmox') return setting;
   return {
@@ -48,7 +48,7 @@ export function isAllVerified(setting: ConnectionSetting): boolean {
 
 /** The confirmation that turning off HTTPS requires, or the reason why it is not allowed. */
 export type PlainHttp =
-  | { readonly state: 'refused'; readonly why: string }
+  | { readonly state: 'refused'; readonly reason: string }
   | {
       readonly state: 'ask';
       readonly changed: ConnectionSetting;
@@ -66,7 +66,7 @@ export function withoutHttps(setting: ConnectionSetting): PlainHttp | null {
   if (setting.fingerprint !== undefined)
     return {
       state: 'refused',
-      why: tlsPromptMessages.pinnedRequiresHttps({ name }),
+      reason: tlsPromptMessages.pinnedRequiresHttps({ name }),
     };
   return {
     state: 'ask',

@@ -21,8 +21,8 @@ export async function promptForTokenId(
     value,
     check: (text) =>
       isPveTokenId(text) || parsePveToken(text) !== null ? null : connectionSetupMessages.tokenIdInvalid(),
-    takesAtOnce: (text) => endsWithSecret.test(text) && parsePveToken(text) !== null,
-    clears: (text) => (endsWithSecret.test(text) ? connectionSetupMessages.secretInsteadOfId() : null),
+    acceptsImmediately: (text) => endsWithSecret.test(text) && parsePveToken(text) !== null,
+    reasonToClear: (text) => (endsWithSecret.test(text) ? connectionSetupMessages.secretInsteadOfId() : null),
   });
   return typeof answer === 'object' ? { value: parsePveToken(answer.value) ?? answer.value } : answer;
 }
@@ -32,7 +32,7 @@ export async function promptForTokenSecret(position: StepPosition, id: string): 
   const answer = await showInputStep(position, {
     prompt: connectionSetupMessages.tokenSecretPrompt({ id }),
     password: true,
-    check: secretFault,
+    check: validateSecret,
   });
   return typeof answer === 'object'
     ? { value: parsePveToken(answer.value) ?? { id, secret: answer.value } }
@@ -40,7 +40,7 @@ export async function promptForTokenSecret(position: StepPosition, id: string): 
 }
 
 /** Catches paste mistakes, because the input is masked and may replace a working secret. */
-function secretFault(text: string): string | null {
+function validateSecret(text: string): string | null {
   if (parsePveToken(text) !== null) return null;
   if (text === '') return connectionSetupMessages.secretRequired();
   if (isPveTokenId(text.replace(/=$/, ''))) return connectionSetupMessages.idInsteadOfSecret();

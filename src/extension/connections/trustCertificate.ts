@@ -10,14 +10,14 @@ import { tlsPromptMessages } from './tlsPromptMessages.ts';
 /** Shows the details of a certificate and asks whether to pin it. */
 export async function confirmCertificate(
   certificate: Certificate,
-  who: string,
+  serverName: string,
   endpoint: string | null,
 ): Promise<boolean> {
   return confirm(
     endpoint === null
-      ? tlsPromptMessages.trustCertificateQuestion({ name: plainText(who, 60) })
+      ? tlsPromptMessages.trustCertificateQuestion({ name: plainText(serverName, 60) })
       : tlsPromptMessages.trustCertificateAtQuestion({
-          name: plainText(who, 60),
+          name: plainText(serverName, 60),
           endpoint: plainText(endpoint, 100),
         }),
     [...certificateLines(certificate), '', tlsPromptMessages.trustCertificateAdvice()],
@@ -41,8 +41,8 @@ export async function confirmFingerprints(
   cluster: string,
   rows: readonly (readonly [label: string, fingerprint: string])[],
 ): Promise<boolean> {
-  const lines = rows.flatMap(([who, fingerprint]) => [
-    `${plainText(who, 100)}:`,
+  const lines = rows.flatMap(([serverName, fingerprint]) => [
+    `${plainText(serverName, 100)}:`,
     plainText(fingerprint, 150),
   ]);
   return confirm(

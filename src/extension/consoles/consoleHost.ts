@@ -2,7 +2,7 @@ import type { JoinedConsole } from '../../client/consoleClient.ts';
 import type { ConsoleSubject } from '../../ui/consoles/consoleSubject.ts';
 
 /** Opens the console of one guest or node, and reopens it after it closes. */
-export interface OpenConsole {
+export interface ConsoleOpener {
   readonly subject: ConsoleSubject;
   open(): Promise<JoinedConsole>;
   /** Returns a user-facing message for an error from {@link open}. */

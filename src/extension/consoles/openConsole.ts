@@ -3,13 +3,13 @@ import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleSubject, consoleRejection, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
-import { OperatorError } from '../commands/commandRegistry.ts';
+import { UserFacingError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
-import type { WriteViews } from '../deletion/writeViews.ts';
+import type { ChangeViews } from '../deletion/writeViews.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { showWarning, withProgressNotification } from '../messages.ts';
 import type { Services } from '../services.ts';
-import type { OpenConsole } from './consoleHost.ts';
+import type { ConsoleOpener } from './consoleHost.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 import { openScreen } from './screenPanel.ts';
 import { openTerminal } from './terminalConsole.ts';
@@ -30,20 +30,20 @@ type Remedy = 'turnOnWrites' | 'start';
  * @param display the kind of console. If omitted, the aggregator chooses.
  */
 export async function openConsole(
-  views: WriteViews,
+  views: ChangeViews,
   recordId: string,
   display?: ConsoleDisplay,
 ): Promise<void> {
   const { services, poller } = views;
   const subject = consoleSubject(services.model, recordId);
-  if (subject === null) throw new OperatorError(consoleTabMessages.targetNotFound());
+  if (subject === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
   const rejection = consoleRejection(services.model, subject, poller.snapshot(subject.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (rejection !== null && rejection.remedy === null)
-    throw new OperatorError(
+    throw new UserFacingError(
       consoleTabMessages.unavailable({ name: subject.title, reason: rejection.sentence }),
     );
-  const host = hostOf(services, subject, display);
+  const host = createOpener(services, subject, display);
   try {
     const console = await withProgressNotification(consoleTabMessages.openingNamed({ name: subject.title }), () =>
       host.open(),
@@ -53,7 +53,7 @@ export async function openConsole(
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
     const sentence = intentSentence(error, subject.connectionName);
-    if (remedy === undefined) throw new OperatorError(sentence);
+    if (remedy === undefined) throw new UserFacingError(sentence);
     await offerRemedy(subject, sentence, remedy);
   }
 }
@@ -64,24 +64,24 @@ export async function pickConsole({ model }: Services): Promise<string | undefin
 }
 
 /** Returns the kind of console that the command's argument requests, if any. */
-export function displayIn(argument: unknown): ConsoleDisplay | undefined {
+export function requestedDisplay(argument: unknown): ConsoleDisplay | undefined {
   const display =
     typeof argument === 'object' && argument !== null && 'display' in argument ? argument.display : null;
   return consoleDisplays.find((one) => one === display);
 }
 
-function hostOf(
+function createOpener(
   services: Services,
   subject: ConsoleSubject,
   requested: ConsoleDisplay | undefined,
-): OpenConsole {
+): ConsoleOpener {
   let display = requested;
   return {
     subject,
     async open() {
       const active = services.registry.active.get(subject.connectionId);
       if (active === undefined)
-        throw new OperatorError(extensionMessages.connectionDisabled({ name: subject.connectionName }));
+        throw new UserFacingError(extensionMessages.connectionDisabled({ name: subject.connectionName }));
       const opened = await active.consoles.open({
         ...subject.request,
         ...(display === undefined ? {} : { display }),
@@ -91,7 +91,7 @@ function hostOf(
       return opened;
     },
     explain: (error) =>
-      error instanceof OperatorError ? error.message : intentSentence(error, subject.connectionName),
+      error instanceof UserFacingError ? error.message : intentSentence(error, subject.connectionName),
   };
 }
 

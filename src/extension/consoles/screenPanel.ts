@@ -6,12 +6,12 @@ import { showError } from '../messages.ts';
 import type { Services } from '../services.ts';
 import { pageHtml } from '../webviews/html.ts';
 import { tabIcon } from '../webviews/tabIcon.ts';
-import type { OpenConsole } from './consoleHost.ts';
+import type { ConsoleOpener } from './consoleHost.ts';
 
 /** Shows a VM's screen in a webview panel. The panel is not restored after a reload. */
 export function openScreen(
   services: Services,
-  host: OpenConsole,
+  host: ConsoleOpener,
   console: JoinedConsole,
 ): vscode.WebviewPanel {
   const { extensionUri } = services;
@@ -37,11 +37,11 @@ export function openScreen(
 class ScreenPanel {
   readonly #services: Services;
   readonly #panel: vscode.WebviewPanel;
-  readonly #host: OpenConsole;
+  readonly #host: ConsoleOpener;
   #console: JoinedConsole | null;
   #state: 'loading' | 'open' | 'opening' | 'ended' | 'closed' = 'loading';
 
-  constructor(services: Services, panel: vscode.WebviewPanel, host: OpenConsole, console: JoinedConsole) {
+  constructor(services: Services, panel: vscode.WebviewPanel, host: ConsoleOpener, console: JoinedConsole) {
     this.#services = services;
     this.#panel = panel;
     this.#host = host;
@@ -88,14 +88,14 @@ class ScreenPanel {
     });
     console.listen({
       onBytes: (bytes) => this.#send({ type: 'bytes', bytes }),
-      onEnd: (why) => this.#end(why),
+      onEnd: (reason) => this.#end(reason),
     });
   }
 
-  #end(why: string): void {
+  #end(reason: string): void {
     this.#console = null;
     this.#state = 'ended';
-    this.#send({ type: 'ended', why: plainText(why, 300) });
+    this.#send({ type: 'ended', why: plainText(reason, 300) });
   }
 
   async #reopen(): Promise<void> {

@@ -4,13 +4,13 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
 import type { JoinedConsole } from '../../client/consoleClient.ts';
 import { keepOpenFrame, sizeFrame, typedFrames } from '../../client/terminalFrames.ts';
-import type { OpenConsole } from './consoleHost.ts';
+import type { ConsoleOpener } from './consoleHost.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 
-const keepOpenMs = 30_000;
+const keepAliveIntervalMs = 30_000;
 
 /** Shows a text console in a VS Code terminal. */
-export function openTerminal(host: OpenConsole, console: JoinedConsole): vscode.Terminal {
+export function openTerminal(host: ConsoleOpener, console: JoinedConsole): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
     name: host.subject.title,
     pty: new TerminalConsole(host, console),
@@ -24,16 +24,16 @@ export function openTerminal(host: OpenConsole, console: JoinedConsole): vscode.
 
 /** Adapts a console to VS Code's terminal API. After the console closes, Enter reopens it. */
 export class TerminalConsole implements vscode.Pseudoterminal {
-  readonly #host: OpenConsole;
+  readonly #host: ConsoleOpener;
   readonly #written = new vscode.EventEmitter<string>();
   #console: JoinedConsole | null;
   #size: vscode.TerminalDimensions | undefined;
   #state: 'open' | 'opening' | 'ended' | 'closed' = 'open';
-  #beat: Disposable | null = null;
+  #keepAliveTimer: Disposable | null = null;
 
   readonly onDidWrite = this.#written.event;
 
-  constructor(host: OpenConsole, console: JoinedConsole) {
+  constructor(host: ConsoleOpener, console: JoinedConsole) {
     this.#host = host;
     this.#console = console;
   }
@@ -55,7 +55,7 @@ export class TerminalConsole implements vscode.Pseudoterminal {
 
   close(): void {
     this.#state = 'closed';
-    this.#beat?.dispose();
+    this.#keepAliveTimer?.dispose();
     this.#console?.close();
     this.#written.dispose();
   }
@@ -66,10 +66,10 @@ export class TerminalConsole implements vscode.Pseudoterminal {
     const decoder = new TextDecoder();
     console.listen({
       onBytes: (bytes) => this.#written.fire(decoder.decode(bytes, { stream: true })),
-      onEnd: (why) => this.#end(why),
+      onEnd: (reason) => this.#end(reason),
     });
     this.#sendSize();
-    this.#keepOpen();
+    this.#scheduleKeepAlive();
   }
 
   #sendSize(): void {
@@ -77,20 +77,20 @@ export class TerminalConsole implements vscode.Pseudoterminal {
       this.#console?.send(sizeFrame(this.#size.columns, this.#size.rows));
   }
 
-  #keepOpen(): void {
-    this.#beat?.dispose();
-    this.#beat = systemClock.setTimeout(() => {
+  #scheduleKeepAlive(): void {
+    this.#keepAliveTimer?.dispose();
+    this.#keepAliveTimer = systemClock.setTimeout(() => {
       this.#console?.send(keepOpenFrame);
-      this.#keepOpen();
-    }, keepOpenMs);
+      this.#scheduleKeepAlive();
+    }, keepAliveIntervalMs);
   }
 
-  #end(why: string): void {
-    this.#beat?.dispose();
+  #end(reason: string): void {
+    this.#keepAliveTimer?.dispose();
     this.#console = null;
     this.#state = 'ended';
     // Reset any colors that the last program left on.
-    this.#written.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(why, 300) })}\r\n`);
+    this.#written.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(reason, 300) })}\r\n`);
   }
 
   async #reopen(): Promise<void> {

@@ -9,7 +9,7 @@ import { extensionMessages } from '../extensionMessages.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
 /** Shows in the diff editor how a guest has changed since its deletion was requested. */
-export class ComparedRequests {
+export class RequestComparisons {
   readonly #poller: ChangesPoller;
   /** The contents of the compared documents, by URI path. */
   readonly #texts = new Map<string, string>();

@@ -8,7 +8,7 @@ import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 /** The read-only document that shows an aggregator's audit journal. */
 
 /** Older entries are available through the export. */
-const entriesShown = 500;
+const maxEntries = 500;
 
 /** Returns the URI of a connection's audit journal. */
 export function journalUri(connectionId: string): vscode.Uri {
@@ -26,7 +26,7 @@ export async function readJournal(services: Services, { query: connectionId }: v
   if (active === undefined) return `${virtualDocumentMessages.connectionDisabled()}\n`;
   const { intent, setting } = active;
   try {
-    const { rows, nextBefore } = await intent.audit({ limit: entriesShown });
+    const { rows, nextBefore } = await intent.audit({ limit: maxEntries });
     return journalText({ connectionName: setting.name, entries: rows, isCut: nextBefore !== null });
   } catch (error) {
     return `${intentSentence(error, setting.name)}\n`;

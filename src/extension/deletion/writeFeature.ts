@@ -8,51 +8,51 @@ import type { Services } from '../services.ts';
  * Registers the documents for approvals and activity, and loads their views when the first connection is live or a
  * command or page needs them.
  */
-export class WriteFeature implements Disposable {
+export class ChangesFeature implements Disposable {
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   /** Signals that an audit journal, task log or snapshot document must be fetched again. */
   readonly #changed = new vscode.EventEmitter<vscode.Uri>();
   readonly load = loadOnce(async () => {
-    const { WriteViews } = await import('./writeViews.ts');
-    return this.#owned.add(new WriteViews(this.#services));
+    const { ChangeViews } = await import('./writeViews.ts');
+    return this.#disposables.add(new ChangeViews(this.#services));
   });
 
   constructor(services: Services) {
     this.#services = services;
-    const keep = (registration: vscode.Disposable): void => {
-      this.#owned.add(toDisposable(() => registration.dispose()));
+    const register = (registration: vscode.Disposable): void => {
+      this.#disposables.add(toDisposable(() => registration.dispose()));
     };
-    const firstAnswer = this.#owned.add(
+    const firstResponseListener = this.#disposables.add(
       services.model.onDidChange(() => {
-        if (!this.#isAnswered()) return;
-        firstAnswer.dispose();
+        if (!this.#hasLiveConnection()) return;
+        firstResponseListener.dispose();
         void this.load().catch((error: unknown) =>
           services.logger.error('Failed to load the Approvals and Activity views', { error }),
         );
       }),
     );
-    keep(
+    register(
       vscode.workspace.registerTextDocumentContentProvider(deletionScheme, {
         provideTextDocumentContent: async (uri) => (await this.load()).comparisons.text(uri),
       }),
     );
-    keep(this.#changed);
-    keep(
+    register(this.#changed);
+    register(
       vscode.workspace.registerTextDocumentContentProvider(journalScheme, {
         onDidChange: this.#changed.event,
         provideTextDocumentContent: async (uri) =>
           (await import('./journalDocument.ts')).readJournal(services, uri),
       }),
     );
-    keep(
+    register(
       vscode.workspace.registerTextDocumentContentProvider(taskLogScheme, {
         onDidChange: this.#changed.event,
         provideTextDocumentContent: async (uri) =>
           (await import('./taskLogDocument.ts')).readTaskLog(services, uri),
       }),
     );
-    keep(
+    register(
       vscode.workspace.registerTextDocumentContentProvider(snapshotScheme, {
         onDidChange: this.#changed.event,
         provideTextDocumentContent: async (uri) =>
@@ -62,15 +62,15 @@ export class WriteFeature implements Disposable {
   }
 
   /** Reloads an open audit journal, task log or snapshot document. */
-  renew(uri: vscode.Uri): void {
+  refreshDocument(uri: vscode.Uri): void {
     this.#changed.fire(uri);
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
-  #isAnswered(): boolean {
+  #hasLiveConnection(): boolean {
     return [...this.#services.registry.active.values()].some(
       ({ connection }) => connection.state.kind === 'live' && connection.capabilities?.fleet === true,
     );

@@ -11,22 +11,22 @@ import { notificationSettings } from '../notices/noticeSettings.ts';
 import { showNotification } from '../notices/showNotice.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
-import { ComparedRequests } from './comparedRequests.ts';
+import { RequestComparisons } from './comparedRequests.ts';
 
 /** The Approvals and Activity views and the poller that supplies their data. */
-export class WriteViews implements Disposable {
+export class ChangeViews implements Disposable {
   readonly services: Services;
   readonly poller: ChangesPoller;
-  readonly comparisons: ComparedRequests;
+  readonly comparisons: RequestComparisons;
   readonly deletions: ListView;
   readonly activity: ListView;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #requestNotifier = new RequestNotifier(notificationSettings);
 
   constructor(services: Services) {
     this.services = services;
     const { registry } = services;
-    this.poller = this.#owned.add(
+    this.poller = this.#disposables.add(
       new ChangesPoller({
         clock: systemClock,
         connections: () =>
@@ -39,40 +39,40 @@ export class WriteViews implements Disposable {
           })),
       }),
     );
-    this.comparisons = new ComparedRequests(this.poller);
+    this.comparisons = new RequestComparisons(this.poller);
     const serverNowMs = (connectionId: string): number =>
       systemClock.now() - services.model.clockOffsetMs(connectionId);
     // A different key can belong to a different user with different permissions.
-    this.#owned.add(
+    this.#disposables.add(
       services.secrets.onDidChange((connectionId) => void this.poller.identityChanged(connectionId)),
     );
-    const watching = (): ((visible: boolean) => void) => {
-      const need = this.#owned.add(
+    const createVisibilityHandler = (): ((visible: boolean) => void) => {
+      const lease = this.#disposables.add(
         new DataNeed(() => {
-          const handles = [registry.need(), this.poller.watch()];
+          const handles = [registry.acquireData(), this.poller.watch()];
           return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
         }),
       );
-      return (visible) => need.set(visible);
+      return (visible) => lease.set(visible);
     };
-    this.deletions = this.#owned.add(
+    this.deletions = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.deletions',
         rows: () => deletionRows(this.poller.snapshots, serverNowMs),
         canSelectMany: true,
-        onDidChangeVisibility: watching(),
+        onDidChangeVisibility: createVisibilityHandler(),
       }),
     );
-    this.activity = this.#owned.add(
+    this.activity = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.activity',
         rows: () => activityRows(this.poller.snapshots, serverNowMs),
         canSelectMany: false,
-        onDidChangeVisibility: watching(),
+        onDidChangeVisibility: createVisibilityHandler(),
       }),
     );
-    this.#owned.add(this.poller.onDidChange(() => this.#draw()));
-    this.#owned.add(
+    this.#disposables.add(this.poller.onDidChange(() => this.#render()));
+    this.#disposables.add(
       services.model.onDidChange(({ connections }) => {
         if (connections.size > 0) this.poller.connectionsChanged();
       }),
@@ -81,10 +81,10 @@ export class WriteViews implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
-  #draw(): void {
+  #render(): void {
     const { snapshots: pictures } = this.poller;
     for (const snapshot of pictures) this.services.model.setPermissions(snapshot.connectionId, snapshot);
     this.deletions.refresh();

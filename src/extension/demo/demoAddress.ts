@@ -10,28 +10,28 @@ import { childServiceMessages } from '../childServiceMessages.ts';
 const hasSocketFiles = process.platform !== 'win32';
 
 /** The longest socket path that both Linux and macOS accept. */
-const longestSocketPath = 103;
+const maxSocketPathBytes = 103;
 
 /** Derives the demo's address from `names`: a socket in its own folder, or a named pipe. */
 export function demoAddress(names: readonly string[]): string {
   const name = `proxbox-demo-${createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16)}`;
   if (!hasSocketFiles) return `\\\\.\\pipe\\${name}`;
-  const usual = path.join(tmpdir(), name, 'socket');
-  return Buffer.byteLength(usual) <= longestSocketPath ? usual : path.join('/tmp', name, 'socket');
+  const preferred = path.join(tmpdir(), name, 'socket');
+  return Buffer.byteLength(preferred) <= maxSocketPathBytes ? preferred : path.join('/tmp', name, 'socket');
 }
 
 /**
  * Creates the socket's folder. Throws if other users can access it, because any client of the socket receives the API
  * keys.
  */
-export function makeFolderOf(address: string): void {
+export function createSocketFolder(address: string): void {
   if (!hasSocketFiles) return;
   mkdirSync(path.dirname(address), { recursive: true, mode: 0o700 });
-  checkFolderOf(address);
+  assertPrivateFolder(address);
 }
 
 /** Removes the socket's folder, unless another demo is now using it. */
-export function removeFolderOf(address: string): void {
+export function removeSocketFolder(address: string): void {
   if (!hasSocketFiles) return;
   try {
     rmdirSync(path.dirname(address));
@@ -44,8 +44,8 @@ export function removeFolderOf(address: string): void {
  * Connects to the demo, or returns `null` if none is listening. Rejects if other users can access the socket's
  * folder.
  */
-export async function reach(address: string): Promise<Socket | null> {
-  if (hasSocketFiles) checkFolderOf(address);
+export async function tryConnect(address: string): Promise<Socket | null> {
+  if (hasSocketFiles) assertPrivateFolder(address);
   return new Promise((resolve) => {
     const socket = connect(address, () => resolve(socket));
     // Later errors need no handling, because a `close` event follows them.
@@ -53,7 +53,7 @@ export async function reach(address: string): Promise<Socket | null> {
   });
 }
 
-function checkFolderOf(address: string): void {
+function assertPrivateFolder(address: string): void {
   const folder = path.dirname(address);
   const found = lstatSync(folder, { throwIfNoEntry: false });
   if (found === undefined) return;

@@ -3,8 +3,8 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type Logger, nullLogger } from '../../base/logger.ts';
-import { makeFolderOf, reach, removeFolderOf } from './demoAddress.ts';
-import { hear, say, windowMessageSchema } from './demoMessages.ts';
+import { createSocketFolder, tryConnect, removeSocketFolder } from './demoAddress.ts';
+import { onMessage, sendMessage, windowMessageSchema } from './demoMessages.ts';
 import type { DemoServices } from './demoServices.ts';
 
 /** The server that shares one demo among all of a user's windows. */
@@ -69,7 +69,7 @@ export class DemoHost {
   end(): void {
     if (!this.#server.listening) return;
     this.#server.close();
-    removeFolderOf(this.#address);
+    removeSocketFolder(this.#address);
     this.#linger?.dispose();
     for (const socket of this.#sockets) socket.destroySoon();
   }
@@ -80,7 +80,7 @@ export class DemoHost {
       this.#sockets.delete(socket);
       if (this.#windows.delete(socket) && this.#windows.size === 0) this.#waitForWindow();
     });
-    hear(socket, windowMessageSchema, (message) => {
+    onMessage(socket, windowMessageSchema, (message) => {
       if (message.kind === 'join') void this.#join(socket);
       else if (message.kind === 'actAs') this.#actor = message.actor;
       else this.#remove();
@@ -92,15 +92,15 @@ export class DemoHost {
     this.#linger?.dispose();
     try {
       const { access } = await this.#services;
-      say(socket, { kind: 'joined', access, actor: this.#actor ?? access.identities[0].actor });
+      sendMessage(socket, { kind: 'joined', access, actor: this.#actor ?? access.identities[0].actor });
     } catch (error) {
-      say(socket, { kind: 'failed', reason: error instanceof Error ? error.message : String(error) });
+      sendMessage(socket, { kind: 'failed', reason: error instanceof Error ? error.message : String(error) });
       this.end();
     }
   }
 
   #remove(): void {
-    for (const socket of this.#windows) say(socket, { kind: 'removed' });
+    for (const socket of this.#windows) sendMessage(socket, { kind: 'removed' });
     this.end();
   }
 
@@ -109,16 +109,16 @@ export class DemoHost {
   }
 
   #log(line: string): void {
-    for (const socket of this.#windows) say(socket, { kind: 'log', line });
+    for (const socket of this.#windows) sendMessage(socket, { kind: 'log', line });
   }
 }
 
 /** Starts a server at the address, or returns `null` if another host responds there. */
 async function claim(address: string): Promise<Server | null> {
-  makeFolderOf(address);
+  createSocketFolder(address);
   const server = await listen(address);
   if (server !== null) return server;
-  const other = await reach(address);
+  const other = await tryConnect(address);
   other?.destroy();
   if (other !== null) return null;
   // A host that was killed leaves a stale socket file.

@@ -32,12 +32,12 @@ export const hostMessageSchema = z.discriminatedUnion('kind', [
 export type HostMessage = z.infer<typeof hostMessageSchema>;
 
 /** Sends a message, unless the socket is closed. */
-export function say(socket: Socket, message: WindowMessage | HostMessage): void {
+export function sendMessage(socket: Socket, message: WindowMessage | HostMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
 /** Calls the listener for each incoming message. An invalid message closes the socket. */
-export function hear<T>(socket: Socket, schema: z.ZodType<T>, listener: (message: T) => void): void {
+export function onMessage<T>(socket: Socket, schema: z.ZodType<T>, listener: (message: T) => void): void {
   createInterface({ input: socket })
     .on('error', () => socket.destroy())
     .on('line', (line) => {

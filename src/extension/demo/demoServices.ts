@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
-import { type AggregatorHostOptions, readyDeadlineMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
+import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
 import type { DemoAccess } from './demoMessages.ts';
@@ -42,7 +42,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
     input: undefined,
     logger: options.logger,
     label: 'simulator',
-    readyDeadlineMs,
+    readyTimeoutMs,
   });
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-demo-store-'));
   const stopSimulator = async (): Promise<void> => {

@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net';
-import { type AggregatorHostOptions, type EmbeddedAggregator, readyDeadlineMs } from '../aggregatorHost.ts';
+import { type AggregatorHostOptions, type EmbeddedAggregator, readyTimeoutMs } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
-import { reach } from './demoAddress.ts';
-import { hear, type HostMessage, hostMessageSchema, say } from './demoMessages.ts';
+import { tryConnect } from './demoAddress.ts';
+import { onMessage, type HostMessage, hostMessageSchema, sendMessage } from './demoMessages.ts';
 
 /** A window's client for the shared demo. It joins the demo host, and starts or stops it as needed. */
 
 /** The simulator and the aggregator start one after the other, each with its own timeout. */
-const joinDeadlineMs = 2 * readyDeadlineMs + 5_000;
+const joinTimeoutMs = 2 * readyTimeoutMs + 5_000;
 
-const endDeadlineMs = 5_000;
+const endTimeoutMs = 5_000;
 
 export interface JoinOptions extends AggregatorHostOptions {
   /** Called when another window stops the demo, so that this window does not restart it. */
@@ -18,24 +18,24 @@ export interface JoinOptions extends AggregatorHostOptions {
 }
 
 /** Join and stop requests are serialized, so that they take effect in order. */
-let lastTurn: Promise<unknown> = Promise.resolve();
+let queueTail: Promise<unknown> = Promise.resolve();
 
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const turn = lastTurn.then(work);
-  lastTurn = turn.catch(() => undefined);
-  return turn;
+function enqueue<T>(work: () => Promise<T>): Promise<T> {
+  const result = queueTail.then(work);
+  queueTail = result.catch(() => undefined);
+  return result;
 }
 
 /** Joins the demo, and starts it if necessary. Disposing the result leaves it running for other windows and reloads. */
 export function joinDemo(address: string, options: JoinOptions): Promise<EmbeddedAggregator> {
-  return inTurn(async () => {
-    const socket = (await reach(address)) ?? (await startHost(address, options));
-    const ended = closingOf(socket);
+  return enqueue(async () => {
+    const socket = (await tryConnect(address)) ?? (await startHost(address, options));
+    const ended = waitForClose(socket);
     const { access, actor } = await join(socket, options);
     return {
       ...access,
       lastActor: actor,
-      noteActor: (chosen) => say(socket, { kind: 'actAs', actor: chosen }),
+      saveActor: (chosen) => sendMessage(socket, { kind: 'actAs', actor: chosen }),
       ended,
       dispose: () => socket.destroySoon(),
     };
@@ -44,12 +44,12 @@ export function joinDemo(address: string, options: JoinOptions): Promise<Embedde
 
 /** Stops the demo for all windows, if it is running. The next window to join starts a new one. */
 export function endDemo(address: string): Promise<void> {
-  return inTurn(async () => {
-    const socket = await reach(address);
+  return enqueue(async () => {
+    const socket = await tryConnect(address);
     if (socket === null) return;
-    socket.setTimeout(endDeadlineMs, () => socket.destroy()).resume();
-    say(socket, { kind: 'end' });
-    await closingOf(socket);
+    socket.setTimeout(endTimeoutMs, () => socket.destroy()).resume();
+    sendMessage(socket, { kind: 'end' });
+    await waitForClose(socket);
   });
 }
 
@@ -63,10 +63,10 @@ async function startHost(
     input: undefined,
     logger,
     label: 'demo',
-    readyDeadlineMs,
+    readyTimeoutMs,
     outlivesParent: true,
   });
-  const socket = await reach(address);
+  const socket = await tryConnect(address);
   if (socket === null) throw new Error(childServiceMessages.exited({ name: 'demo' }));
   return socket;
 }
@@ -82,21 +82,21 @@ function join(
       socket.destroy();
     };
     const deadline = setTimeout(
-      () => fail(childServiceMessages.startTimeout({ name: 'demo', seconds: joinDeadlineMs / 1000 })),
-      joinDeadlineMs,
+      () => fail(childServiceMessages.startTimeout({ name: 'demo', seconds: joinTimeoutMs / 1000 })),
+      joinTimeoutMs,
     );
     socket.once('close', () => fail(childServiceMessages.exited({ name: 'demo' })));
-    hear(socket, hostMessageSchema, (message) => {
+    onMessage(socket, hostMessageSchema, (message) => {
       if (message.kind === 'log') return logger.debug(message.line);
       if (message.kind === 'removed') return onRemoved();
       if (message.kind === 'failed') return fail(message.reason);
       clearTimeout(deadline);
       resolve(message);
     });
-    say(socket, { kind: 'join' });
+    sendMessage(socket, { kind: 'join' });
   });
 }
 
-function closingOf(socket: Socket): Promise<void> {
+function waitForClose(socket: Socket): Promise<void> {
   return new Promise((resolve) => socket.once('close', () => resolve()));
 }

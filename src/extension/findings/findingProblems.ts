@@ -33,10 +33,10 @@ function haDocumentUri(clusterId: string, name: string): vscode.Uri {
 }
 
 /** Attaches each finding as a diagnostic to its line in the cluster's HA configuration document. */
-export class FindingProblems implements Disposable {
+export class FindingDiagnostics implements Disposable {
   readonly #services: Services;
-  readonly #announce: (uri: vscode.Uri) => void;
-  readonly #owned = new DisposableStore();
+  readonly #notifyChanged: (uri: vscode.Uri) => void;
+  readonly #disposables = new DisposableStore();
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox-ha');
   /** The last published document of each cluster. */
   readonly #published = new Map<
@@ -46,29 +46,29 @@ export class FindingProblems implements Disposable {
   readonly #watch: FindingsMonitor;
 
   /** @param announce notifies VS Code that a document's content has changed. */
-  constructor(services: Services, announce: (uri: vscode.Uri) => void) {
+  constructor(services: Services, notifyChanged: (uri: vscode.Uri) => void) {
     this.#services = services;
-    this.#announce = announce;
+    this.#notifyChanged = notifyChanged;
     const { model } = services;
-    this.#watch = this.#owned.add(new FindingsMonitor(model, systemClock, disarmedLimitMs));
-    this.#owned.add(toDisposable(() => this.#collection.dispose()));
-    this.#owned.add(this.#watch.onDidCheck((clusterId) => this.#publish(clusterId)));
-    this.#owned.add(
+    this.#watch = this.#disposables.add(new FindingsMonitor(model, systemClock, disarmedLimitMs));
+    this.#disposables.add(toDisposable(() => this.#collection.dispose()));
+    this.#disposables.add(this.#watch.onDidCheck((clusterId) => this.#publish(clusterId)));
+    this.#disposables.add(
       model.onDidChange(({ changed, connections, removed }) => {
-        if (connections.size > 0 || removed.size > 0) this.#followConnections();
+        if (connections.size > 0 || removed.size > 0) this.#syncConnections();
         for (const [clusterId, { alarms }] of this.#published)
           if (changed.has(clusterId) && alarms !== signatureOf(model.alarms.forCluster(clusterId)))
-            this.#renewAlarms(clusterId);
+            this.#refreshAlarms(clusterId);
       }),
     );
     const settings = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(disarmedSetting)) this.#watch.checkAll();
     });
-    this.#owned.add(toDisposable(() => settings.dispose()));
+    this.#disposables.add(toDisposable(() => settings.dispose()));
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   /** Returns the current content of a document. */
@@ -99,7 +99,7 @@ export class FindingProblems implements Disposable {
     const isNeeded = findings.length + alarms.length > 0 || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;
     this.#published.set(clusterId, { uri, text: document?.text ?? null, alarms: signatureOf(alarms) });
-    if (isOpen && before?.text !== document?.text) this.#announce(uri);
+    if (isOpen && before?.text !== document?.text) this.#notifyChanged(uri);
     this.#collection.set(
       uri,
       document === null
@@ -114,20 +114,20 @@ export class FindingProblems implements Disposable {
    * Republishes the alarms. If the document also changed, waits for the next check, so that findings stay on the
    * right lines.
    */
-  #renewAlarms(clusterId: string): void {
+  #refreshAlarms(clusterId: string): void {
     const text = this.#published.get(clusterId)?.text ?? null;
     if (text === null || text === this.#documentOf(clusterId)?.text) this.#publish(clusterId);
   }
 
   /** Removes the diagnostics of removed and paused clusters, and publishes those of new and resumed ones. */
-  #followConnections(): void {
+  #syncConnections(): void {
     const { model } = this.#services;
     for (const [clusterId, { uri }] of [...this.#published]) {
       const entry = model.clusterEntry(clusterId);
       if (entry !== undefined && !isPaused(entry.connection)) continue;
       this.#collection.delete(uri);
       this.#published.delete(clusterId);
-      if (entry === undefined) this.#announce(uri);
+      if (entry === undefined) this.#notifyChanged(uri);
     }
     for (const { id } of model.clusters()) if (!this.#published.has(id)) this.#publish(id);
   }

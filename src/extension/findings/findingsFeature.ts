@@ -12,18 +12,18 @@ import type { Services } from '../services.ts';
  */
 export class FindingsFeature implements Disposable {
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
-  readonly #changed = this.#owned.add(new Emitter<vscode.Uri>());
-  readonly #need: DataNeed;
+  readonly #disposables = new DisposableStore();
+  readonly #changed = this.#disposables.add(new Emitter<vscode.Uri>());
+  readonly #dataLease: DataNeed;
   readonly load = loadOnce(async () => {
-    const { FindingProblems } = await import('./findingProblems.ts');
-    return this.#owned.add(new FindingProblems(this.#services, (uri) => this.#changed.fire(uri)));
+    const { FindingDiagnostics } = await import('./findingProblems.ts');
+    return this.#disposables.add(new FindingDiagnostics(this.#services, (uri) => this.#changed.fire(uri)));
   });
 
   constructor(services: Services) {
     this.#services = services;
-    this.#need = this.#owned.add(new DataNeed(() => services.registry.need()));
-    const firstClusterListener = this.#owned.add(
+    this.#dataLease = this.#disposables.add(new DataNeed(() => services.registry.acquireData()));
+    const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
@@ -37,18 +37,18 @@ export class FindingsFeature implements Disposable {
         onDidChange: this.#changed.event,
         provideTextDocumentContent: async (uri) => (await this.load()).textOf(uri),
       }),
-      vscode.window.onDidChangeVisibleTextEditors((editors) => this.#followDocuments(editors)),
+      vscode.window.onDidChangeVisibleTextEditors((editors) => this.#updateDataLease(editors)),
     ])
-      this.#owned.add(toDisposable(() => registered.dispose()));
-    this.#followDocuments(vscode.window.visibleTextEditors);
+      this.#disposables.add(toDisposable(() => registered.dispose()));
+    this.#updateDataLease(vscode.window.visibleTextEditors);
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   /** A visible document needs live data, like any other view. */
-  #followDocuments(editors: readonly vscode.TextEditor[]): void {
-    this.#need.set(editors.some(({ document }) => document.uri.scheme === haDocumentScheme));
+  #updateDataLease(editors: readonly vscode.TextEditor[]): void {
+    this.#dataLease.set(editors.some(({ document }) => document.uri.scheme === haDocumentScheme));
   }
 }

@@ -5,11 +5,11 @@ import type { Services } from '../services.ts';
 /** Predicts the effect of each node's failure in the background. The code is loaded when the first cluster appears. */
 export class FailureToleranceFeature implements Disposable {
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
 
   constructor(services: Services) {
     this.#services = services;
-    const firstClusterListener = this.#owned.add(
+    const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
@@ -21,11 +21,11 @@ export class FailureToleranceFeature implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   async #watch(): Promise<void> {
     const { PredictionMonitor: SurvivalWatch } = await import('../../domain/prediction/survivalWatch.ts');
-    this.#owned.add(new SurvivalWatch(this.#services.model, systemClock));
+    this.#disposables.add(new SurvivalWatch(this.#services.model, systemClock));
   }
 }

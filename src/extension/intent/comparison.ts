@@ -2,12 +2,12 @@ import * as vscode from 'vscode';
 import { planDiff } from '../../ui/plans/planDiff.ts';
 import { planScheme } from '../documentSchemes.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
-import type { OpenIntent } from './openIntent.ts';
+import type { IntentDocument } from './openIntent.ts';
 
 /** Editor actions for one change of a plan: show its diff, or go to its line in the document. */
 
 /** Opens one change of a plan in the diff editor, with the current state on the left. */
-export async function openComparison({ uri, session }: OpenIntent, index: number): Promise<void> {
+export async function openComparison({ uri, session }: IntentDocument, index: number): Promise<void> {
   const verdict = session.verdict(index);
   if (verdict === undefined) return;
   const { title } = planDiff(verdict, session.subjectName() ?? '');
@@ -22,7 +22,7 @@ export async function openComparison({ uri, session }: OpenIntent, index: number
 }
 
 /** Reveals the line that defines a change, in the editor group that already shows the document. */
-export async function goToChange({ uri, session }: OpenIntent, index: number): Promise<void> {
+export async function goToChange({ uri, session }: IntentDocument, index: number): Promise<void> {
   const offset = session.offsetOf(index);
   if (offset === null) return;
   const document = await vscode.workspace.openTextDocument(uri);
@@ -39,7 +39,7 @@ export async function goToChange({ uri, session }: OpenIntent, index: number): P
  * empty guest.
  */
 export function comparedText(
-  documents: { find(about: string): OpenIntent | undefined },
+  documents: { find(documentKey: string): IntentDocument | undefined },
   uri: vscode.Uri,
 ): string {
   const [, hash, index, name] = uri.path.split('/');

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
 import type { IntentFinding } from '../../ui/documents/readIntent.ts';
-import type { OpenIntent } from './openIntent.ts';
-import type { OpenIntents } from './openIntents.ts';
+import type { IntentDocument } from './openIntent.ts';
+import type { IntentDocumentManager } from './openIntents.ts';
 
 const severities = {
   error: vscode.DiagnosticSeverity.Error,
@@ -13,12 +13,12 @@ const severities = {
 
 /** Publishes the findings of each open intent document in the Problems panel. */
 export class IntentDiagnostics implements Disposable {
-  readonly #documents: OpenIntents;
+  readonly #documents: IntentDocumentManager;
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox');
   readonly #subscription: Disposable;
   readonly #editor: Disposable;
 
-  constructor(documents: OpenIntents) {
+  constructor(documents: IntentDocumentManager) {
     this.#documents = documents;
     this.#subscription = documents.onDidChange((open) => this.#show(open));
     const closing = vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#collection.delete(uri));
@@ -31,7 +31,7 @@ export class IntentDiagnostics implements Disposable {
     this.#collection.dispose();
   }
 
-  #show({ uri, session }: OpenIntent): void {
+  #show({ uri, session }: IntentDocument): void {
     const document = vscode.workspace.textDocuments.find((known) => known.uri.toString() === uri.toString());
     if (document === undefined || this.#documents.find(uri.toString()) === undefined) {
       this.#collection.delete(uri);

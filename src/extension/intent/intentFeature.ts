@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import { loadOnce } from '../../base/loadOnce.ts';
 import { planScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
-import type { ConsolePages } from '../webviews/consolePages.ts';
+import type { PageManager } from '../webviews/consolePages.ts';
 
 const intentFile = /\.proxbox-intent\.(ya?ml|json)$/i;
 
@@ -13,18 +13,18 @@ const intentFile = /\.proxbox-intent\.(ya?ml|json)$/i;
  */
 export class IntentFeature implements Disposable {
   readonly #services: Services;
-  readonly #pages: ConsolePages;
-  readonly #owned = new DisposableStore();
+  readonly #pages: PageManager;
+  readonly #disposables = new DisposableStore();
   readonly load = loadOnce(async () => {
     const { IntentWorkbench } = await import('./intentWorkbench.ts');
-    return this.#owned.add(await IntentWorkbench.create(this.#services, this.#pages));
+    return this.#disposables.add(await IntentWorkbench.create(this.#services, this.#pages));
   });
 
-  constructor(services: Services, pages: ConsolePages) {
+  constructor(services: Services, pages: PageManager) {
     this.#services = services;
     this.#pages = pages;
-    const keep = (registration: vscode.Disposable): void => {
-      this.#owned.add(toDisposable(() => registration.dispose()));
+    const register = (registration: vscode.Disposable): void => {
+      this.#disposables.add(toDisposable(() => registration.dispose()));
     };
     const loadIfIntentDocument = (document: vscode.TextDocument): void => {
       if (!intentFile.test(document.uri.path)) return;
@@ -32,8 +32,8 @@ export class IntentFeature implements Disposable {
         services.logger.error('Failed to load the support for intent documents', { error }),
       );
     };
-    keep(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));
-    keep(
+    register(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));
+    register(
       vscode.workspace.registerTextDocumentContentProvider(planScheme, {
         provideTextDocumentContent: async (uri) => (await this.load()).comparedText(uri),
       }),
@@ -42,6 +42,6 @@ export class IntentFeature implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 }

@@ -5,21 +5,21 @@ import { completionsAt, hoverAt, type IntentFacts } from '../../ui/documents/ass
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
-import type { OpenIntent } from './openIntent.ts';
-import type { OpenIntents } from './openIntents.ts';
+import type { IntentDocument } from './openIntent.ts';
+import type { IntentDocumentManager } from './openIntents.ts';
 
 /** Registers completion, hovers, quick fixes and CodeLenses for intent documents. */
 export function registerIntentLanguage(
-  documents: OpenIntents,
+  documents: IntentDocumentManager,
   schema: SchemaNode,
   model: FleetModel,
 ): Disposable {
-  const owned = new DisposableStore();
-  const keep = (registration: vscode.Disposable): void => {
-    owned.add(toDisposable(() => registration.dispose()));
+  const disposables = new DisposableStore();
+  const register = (registration: vscode.Disposable): void => {
+    disposables.add(toDisposable(() => registration.dispose()));
   };
   const selector: vscode.DocumentSelector = { pattern: intentFileGlob };
-  keep(
+  register(
     vscode.languages.registerCompletionItemProvider(
       selector,
       {
@@ -28,20 +28,20 @@ export function registerIntentLanguage(
           if (language === null) return [];
           const offset = document.offsetAt(position);
           const facts = factsOf(model, documents.sessionOf(document)?.session.target()?.id);
-          return completionsAt(document.getText(), language, offset, schema, facts).map((offer, index) => {
+          return completionsAt(document.getText(), language, offset, schema, facts).map((completion, index) => {
             // A VMID alone means little, so always show the description next to it.
             const item = new vscode.CompletionItem(
-              offer.kind === 'fact' ? { label: offer.label, description: offer.detail } : offer.label,
-              completionKinds[offer.kind],
+              completion.kind === 'fact' ? { label: completion.label, description: completion.detail } : completion.label,
+              completionKinds[completion.kind],
             );
             item.range = new vscode.Range(
-              document.positionAt(offer.range.start),
-              document.positionAt(offer.range.end),
+              document.positionAt(completion.range.start),
+              document.positionAt(completion.range.end),
             );
-            item.insertText = offer.snippet ? new vscode.SnippetString(offer.insert) : offer.insert;
-            item.filterText = document.getText(item.range).startsWith('"') ? offer.insert : offer.label;
-            if (offer.kind !== 'fact') item.detail = offer.detail;
-            item.documentation = new vscode.MarkdownString(offer.documentation);
+            item.insertText = completion.snippet ? new vscode.SnippetString(completion.insert) : completion.insert;
+            item.filterText = document.getText(item.range).startsWith('"') ? completion.insert : completion.label;
+            if (completion.kind !== 'fact') item.detail = completion.detail;
+            item.documentation = new vscode.MarkdownString(completion.documentation);
             item.sortText = String(index).padStart(5, '0');
             return item;
           });
@@ -51,7 +51,7 @@ export function registerIntentLanguage(
       '"',
     ),
   );
-  keep(
+  register(
     vscode.languages.registerHoverProvider(selector, {
       provideHover(document, position) {
         const language = intentLanguageOf(document.uri.path);
@@ -67,7 +67,7 @@ export function registerIntentLanguage(
       },
     }),
   );
-  keep(
+  register(
     vscode.languages.registerCodeActionsProvider(
       selector,
       { provideCodeActions: (document, range) => quickFixes(document, range, documents) },
@@ -75,9 +75,9 @@ export function registerIntentLanguage(
     ),
   );
   const lensesChanged = new vscode.EventEmitter<void>();
-  keep(lensesChanged);
-  owned.add(documents.onDidChange(() => lensesChanged.fire()));
-  keep(
+  register(lensesChanged);
+  disposables.add(documents.onDidChange(() => lensesChanged.fire()));
+  register(
     vscode.languages.registerCodeLensProvider(selector, {
       onDidChangeCodeLenses: lensesChanged.event,
       provideCodeLenses(document) {
@@ -86,7 +86,7 @@ export function registerIntentLanguage(
       },
     }),
   );
-  return owned;
+  return disposables;
 }
 
 const completionKinds = {
@@ -99,23 +99,23 @@ const completionKinds = {
 function quickFixes(
   document: vscode.TextDocument,
   range: vscode.Range,
-  documents: OpenIntents,
+  documents: IntentDocumentManager,
 ): vscode.CodeAction[] {
   const findings = documents.sessionOf(document)?.session.findings() ?? [];
   return findings.flatMap(({ fix, range: { start, end } }) => {
-    const place = new vscode.Range(document.positionAt(start), document.positionAt(end));
-    if (fix === undefined || place.intersection(range) === undefined) return [];
-    const [quote = ''] = /^["']/.exec(document.getText(place)) ?? [];
+    const fixRange = new vscode.Range(document.positionAt(start), document.positionAt(end));
+    if (fix === undefined || fixRange.intersection(range) === undefined) return [];
+    const [quote = ''] = /^["']/.exec(document.getText(fixRange)) ?? [];
     const action = new vscode.CodeAction(fix.title, vscode.CodeActionKind.QuickFix);
     action.isPreferred = true;
     action.edit = new vscode.WorkspaceEdit();
-    action.edit.replace(document.uri, place, `${quote}${fix.text}${quote}`);
+    action.edit.replace(document.uri, fixRange, `${quote}${fix.text}${quote}`);
     return [action];
   });
 }
 
 /** Returns the Plan and Apply CodeLenses, with the plan's status or the reason why it cannot be applied. */
-function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent): vscode.CodeLens[] {
+function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocument): vscode.CodeLens[] {
   const offset = session.read.source.keyRange(['version']).start;
   const at = document.lineAt(document.positionAt(offset).line).range;
   const page = session.view();

@@ -21,7 +21,7 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
         : new Error(sentence, { cause: error });
     }
   };
-  const newest = new Map<string, string>();
+  const lastEventIds = new Map<string, string>();
   return {
     plan: (cluster, diffs) => translateErrors(intent.plan(cluster, diffs)),
     apply: (cluster, request) => translateErrors(intent.apply(cluster, request)),
@@ -29,10 +29,10 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
     run: (runUuid) => translateErrors(intent.run(runUuid)),
     cancelRun: (runUuid) => translateErrors(intent.cancelRun(runUuid)),
     followRun: (runUuid, { onRun, onItem, onEnd }) =>
-      intent.followRun(runUuid, newest.get(runUuid) ?? '', {
+      intent.followRun(runUuid, lastEventIds.get(runUuid) ?? '', {
         onRun,
         onItem,
-        onId: (id) => newest.set(runUuid, id),
+        onId: (id) => lastEventIds.set(runUuid, id),
         onEnd: (error) => onEnd(error === null ? null : intentSentence(error, setting.name)),
       }),
   };

@@ -2,41 +2,41 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import type { Services } from '../services.ts';
-import type { ConsolePages } from '../webviews/consolePages.ts';
+import type { PageManager } from '../webviews/consolePages.ts';
 import { comparedText } from './comparison.ts';
 import { IntentDiagnostics } from './intentDiagnostics.ts';
 import { registerIntentLanguage } from './intentLanguage.ts';
-import { OpenIntents } from './openIntents.ts';
+import { IntentDocumentManager } from './openIntents.ts';
 import { PlanPages } from './planPages.ts';
 
 /** Combines the editor features for intent documents: sessions, plan pages, diagnostics and language support. */
 export class IntentWorkbench implements Disposable {
-  readonly documents: OpenIntents;
+  readonly documents: IntentDocumentManager;
   readonly pages: PlanPages;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
 
-  static async create(services: Services, pages: ConsolePages): Promise<IntentWorkbench> {
+  static async create(services: Services, pages: PageManager): Promise<IntentWorkbench> {
     const file = vscode.Uri.joinPath(services.extensionUri, 'schemas', 'proxbox-intent.schema.json');
     const bytes = await vscode.workspace.fs.readFile(file);
     const schema: SchemaNode = JSON.parse(new TextDecoder().decode(bytes));
     return new IntentWorkbench(services, pages, schema);
   }
 
-  private constructor(services: Services, pages: ConsolePages, schema: SchemaNode) {
-    this.documents = this.#owned.add(new OpenIntents(services, (open) => this.pages.openPlan(open)));
+  private constructor(services: Services, pages: PageManager, schema: SchemaNode) {
+    this.documents = this.#disposables.add(new IntentDocumentManager(services, (open) => this.pages.openPlan(open)));
     this.pages = new PlanPages(pages, this.documents);
-    this.#owned.add(new IntentDiagnostics(this.documents));
-    this.#owned.add(registerIntentLanguage(this.documents, schema, services.model));
+    this.#disposables.add(new IntentDiagnostics(this.documents));
+    this.#disposables.add(registerIntentLanguage(this.documents, schema, services.model));
     // Start last, so that all listeners receive the first event for each document.
-    this.documents.follow();
+    this.documents.startTracking();
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   /** Plans the visible, ready documents of a connection again, after the aggregator's settings have changed. */
-  async planAnew(connectionId: string): Promise<void> {
+  async replanVisible(connectionId: string): Promise<void> {
     const readyDocuments = this.documents.sessions.filter(
       (open) =>
         open.session.status().kind === 'ready' &&

@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import type { RunPlace } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
-import type { OpenIntent } from './openIntent.ts';
+import type { IntentDocument } from './openIntent.ts';
 
 /** Persists which run belongs to which intent document. */
 
@@ -26,7 +26,7 @@ type Runs = Readonly<Record<string, StoredRun>>;
 export class DocumentRunStore {
   readonly #services: Pick<Services, 'runsFile' | 'registry' | 'logger'>;
   /** The last recorded run of each document, to avoid writing the file on every session change. */
-  readonly #noted = new Map<string, StoredRun | null>();
+  readonly #recorded = new Map<string, StoredRun | null>();
 
   constructor(services: Pick<Services, 'runsFile' | 'registry' | 'logger'>) {
     this.#services = services;
@@ -36,47 +36,47 @@ export class DocumentRunStore {
    * Resumes the stored run of a newly opened document. Resolves to `true` if it resumed a run that was last seen in
    * progress.
    */
-  async bringBack({ uri, session }: OpenIntent): Promise<boolean> {
+  async restore({ uri, session }: IntentDocument): Promise<boolean> {
     const stored = this.#read()[uri.toString()];
     if (stored === undefined) return false;
-    this.#noted.set(uri.toString(), stored);
+    this.#recorded.set(uri.toString(), stored);
     const { registry, logger } = this.#services;
-    const { isGoing, ...place } = stored;
+    const { isGoing, ...location } = stored;
     try {
       await registry.ready;
-      await session.resume(place);
+      await session.resume(location);
     } catch (error) {
       logger.warn('Failed to resume a previous run', { error });
     }
-    return isGoing && session.runPlace?.runUuid === place.runUuid;
+    return isGoing && session.runPlace?.runUuid === location.runUuid;
   }
 
   /** Records a document's run, or removes it when a new plan replaces it. */
-  note({ uri, session }: OpenIntent): void {
-    const about = uri.toString();
+  record({ uri, session }: IntentDocument): void {
+    const documentKey = uri.toString();
     const { runPlace, plan, follower } = session;
-    const noted = this.#noted.get(about);
+    const recorded = this.#recorded.get(documentKey);
     const run =
       runPlace === null
         ? null
         : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isOver };
     // A finished run must not be marked as in progress again while it is being reloaded.
-    const isSame = noted?.runUuid === run?.runUuid && (noted?.isGoing !== true || run?.isGoing === true);
+    const isSame = recorded?.runUuid === run?.runUuid && (recorded?.isGoing !== true || run?.isGoing === true);
     if (isSame || (run === null && plan === null)) return;
-    this.#keep(about, run);
+    this.#store(documentKey, run);
   }
 
   /** Removes the run stored for a URI that a new document is about to reuse. */
-  forget(about: string): void {
-    if (this.#read()[about] !== undefined) this.#keep(about, null);
+  forget(documentKey: string): void {
+    if (this.#read()[documentKey] !== undefined) this.#store(documentKey, null);
   }
 
-  #keep(about: string, run: StoredRun | null): void {
-    this.#noted.set(about, run);
+  #store(documentKey: string, run: StoredRun | null): void {
+    this.#recorded.set(documentKey, run);
     // Other windows write to the same file.
-    const others = Object.entries(this.#read()).filter(([key]) => key !== about);
-    const own = run === null ? [] : [[about, run] as const];
-    this.#write(Object.fromEntries([...others, ...own].slice(-maxRuns)));
+    const others = Object.entries(this.#read()).filter(([key]) => key !== documentKey);
+    const entry = run === null ? [] : [[documentKey, run] as const];
+    this.#write(Object.fromEntries([...others, ...entry].slice(-maxRuns)));
   }
 
   #read(): Runs {

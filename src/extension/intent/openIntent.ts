@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import type { IntentSession } from '../../ui/plans/intentSession.ts';
 
 /** An intent document and its session. The session outlives the editor while the document has a page or a run. */
-export interface OpenIntent {
+export interface IntentDocument {
   readonly uri: vscode.Uri;
   readonly session: IntentSession;
 }

@@ -11,7 +11,7 @@ import type { Services } from '../services.ts';
 import { goToChange, openComparison } from './comparison.ts';
 import { createIntentPort } from './intentPorts.ts';
 import { DocumentRunStore } from './keptRuns.ts';
-import type { OpenIntent } from './openIntent.ts';
+import type { IntentDocument } from './openIntent.ts';
 
 /** Tracks the open intent documents and owns their sessions. */
 
@@ -19,36 +19,36 @@ import type { OpenIntent } from './openIntent.ts';
 const readDelayMs = 250;
 
 /** Creates a session for each intent document, and disposes it when it is no longer needed. */
-export class OpenIntents implements Disposable {
+export class IntentDocumentManager implements Disposable {
   readonly #services: Services;
   readonly #runs: DocumentRunStore;
-  readonly #showRun: (open: OpenIntent) => Promise<void>;
-  readonly #owned = new DisposableStore();
-  readonly #sessions = new Map<string, OpenIntent>();
+  readonly #showRun: (open: IntentDocument) => Promise<void>;
+  readonly #disposables = new DisposableStore();
+  readonly #sessions = new Map<string, IntentDocument>();
   readonly #timers = new Map<string, Disposable>();
   /** Documents that have an open plan or run page, whose sessions must be kept. */
   readonly #shown = new Set<string>();
-  readonly #changed = new Emitter<OpenIntent>();
+  readonly #changed = new Emitter<IntentDocument>();
 
   /** Fires when a document's diagnostics, plan or run change. */
-  readonly onDidChange: Event<OpenIntent> = this.#changed.event;
+  readonly onDidChange: Event<IntentDocument> = this.#changed.event;
 
   /** @param showRun opens the page of a run that continued during a reload, because VS Code may not restore its tab. */
-  constructor(services: Services, showRun: (open: OpenIntent) => Promise<void>) {
+  constructor(services: Services, showRun: (open: IntentDocument) => Promise<void>) {
     this.#services = services;
     this.#showRun = showRun;
     this.#runs = new DocumentRunStore(services);
   }
 
   /** Starts tracking the open documents and any that are opened later. */
-  follow(): void {
-    const keep = (registration: vscode.Disposable): void => {
-      this.#owned.add(toDisposable(() => registration.dispose()));
+  startTracking(): void {
+    const register = (registration: vscode.Disposable): void => {
+      this.#disposables.add(toDisposable(() => registration.dispose()));
     };
-    keep(vscode.workspace.onDidOpenTextDocument((document) => this.#opened(document)));
-    keep(vscode.workspace.onDidChangeTextDocument(({ document }) => this.#edited(document)));
-    keep(vscode.workspace.onDidCloseTextDocument((document) => this.#closed(document)));
-    keep(
+    register(vscode.workspace.onDidOpenTextDocument((document) => this.#opened(document)));
+    register(vscode.workspace.onDidChangeTextDocument(({ document }) => this.#edited(document)));
+    register(vscode.workspace.onDidCloseTextDocument((document) => this.#closed(document)));
+    register(
       vscode.workspace.onDidGrantWorkspaceTrust(() => {
         for (const open of this.#sessions.values()) this.#changed.fire(open);
       }),
@@ -59,16 +59,16 @@ export class OpenIntents implements Disposable {
   dispose(): void {
     for (const timer of this.#timers.values()) timer.dispose();
     for (const { session } of this.#sessions.values()) session.dispose();
-    this.#owned.dispose();
+    this.#disposables.dispose();
     this.#changed.dispose();
   }
 
-  get sessions(): readonly OpenIntent[] {
+  get sessions(): readonly IntentDocument[] {
     return [...this.#sessions.values()];
   }
 
   /** Returns a document's session, updated with its current text, or `null` if it is not an intent document. */
-  sessionOf(document: vscode.TextDocument): OpenIntent | null {
+  sessionOf(document: vscode.TextDocument): IntentDocument | null {
     const open = this.#opened(document);
     if (open === null) return null;
     this.#timers.get(document.uri.toString())?.dispose();
@@ -89,18 +89,18 @@ export class OpenIntents implements Disposable {
     if (connectionId !== undefined) this.sessionOf(document)?.session.chooseConnection(connectionId);
   }
 
-  find(about: string): OpenIntent | undefined {
-    return this.#sessions.get(about);
+  find(documentKey: string): IntentDocument | undefined {
+    return this.#sessions.get(documentKey);
   }
 
   /**
    * Returns the data sources for a plan or run page. Loads the document first, because it may not be open in an
    * editor.
    */
-  async planSources(about: string): Promise<PlanSources> {
-    if (!this.#sessions.has(about) && !about.startsWith('run:'))
+  async planSources(documentKey: string): Promise<PlanSources> {
+    if (!this.#sessions.has(documentKey) && !documentKey.startsWith('run:'))
       try {
-        this.sessionOf(await vscode.workspace.openTextDocument(vscode.Uri.parse(about, true)));
+        this.sessionOf(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
       } catch {
         // The document no longer exists, so it gets no page.
       }
@@ -110,30 +110,30 @@ export class OpenIntents implements Disposable {
     };
   }
 
-  isShown({ uri }: OpenIntent): boolean {
+  isShown({ uri }: IntentDocument): boolean {
     return this.#shown.has(uri.toString());
   }
 
-  #show(about: string): PlannedDocument | null {
-    const open = this.#sessions.get(about);
+  #show(documentKey: string): PlannedDocument | null {
+    const open = this.#sessions.get(documentKey);
     if (open === undefined) return null;
-    this.#shown.add(about);
+    this.#shown.add(documentKey);
     return {
       session: open.session,
       compare: (index) => openComparison(open, index),
       goTo: (index) => goToChange(open, index),
       release: () => {
-        this.#shown.delete(about);
-        this.#release(about);
+        this.#shown.delete(documentKey);
+        this.#release(documentKey);
       },
     };
   }
 
-  #opened(document: vscode.TextDocument): OpenIntent | null {
+  #opened(document: vscode.TextDocument): IntentDocument | null {
     const language = intentLanguageOf(document.uri.path);
     if (language === null || document.uri.scheme === 'git') return null;
-    const about = document.uri.toString();
-    const known = this.#sessions.get(about);
+    const documentKey = document.uri.toString();
+    const known = this.#sessions.get(documentKey);
     if (known !== undefined) return known;
     const session = new IntentSession({
       fileName: path.posix.basename(document.uri.path),
@@ -144,39 +144,39 @@ export class OpenIntents implements Disposable {
       isTrusted: () => vscode.workspace.isTrusted,
       newUuid: randomUUID,
     });
-    const open: OpenIntent = { uri: document.uri, session };
-    this.#sessions.set(about, open);
+    const open: IntentDocument = { uri: document.uri, session };
+    this.#sessions.set(documentKey, open);
     session.onDidChange(() => {
-      this.#runs.note(open);
+      this.#runs.record(open);
       this.#changed.fire(open);
     });
     session.setText(document.getText());
     this.#runs
-      .bringBack(open)
-      .then((wasGoing) => (wasGoing && !this.isShown(open) ? this.#showRun(open) : undefined))
+      .restore(open)
+      .then((wasRunning) => (wasRunning && !this.isShown(open) ? this.#showRun(open) : undefined))
       .catch((error: unknown) => this.#services.logger.warn('Failed to open the page of a run', { error }));
     return open;
   }
 
   /** Disposes a session that has no editor, no page and no run in progress. */
-  #release(about: string): void {
-    const open = this.#sessions.get(about);
-    if (open === undefined || this.#shown.has(about)) return;
-    const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === about);
+  #release(documentKey: string): void {
+    const open = this.#sessions.get(documentKey);
+    if (open === undefined || this.#shown.has(documentKey)) return;
+    const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
     const { follower } = open.session;
     if (isDocumentOpen || (follower !== null && !follower.isOver)) return;
-    this.#sessions.delete(about);
+    this.#sessions.delete(documentKey);
     this.#changed.fire(open);
     open.session.dispose();
   }
 
   #edited(document: vscode.TextDocument): void {
-    const about = document.uri.toString();
-    const open = this.#sessions.get(about);
+    const documentKey = document.uri.toString();
+    const open = this.#sessions.get(documentKey);
     if (open === undefined) return;
-    this.#timers.get(about)?.dispose();
+    this.#timers.get(documentKey)?.dispose();
     this.#timers.set(
-      about,
+      documentKey,
       systemClock.setTimeout(() => {
         if (!document.isClosed) open.session.setText(document.getText());
       }, readDelayMs),
@@ -184,9 +184,9 @@ export class OpenIntents implements Disposable {
   }
 
   #closed(document: vscode.TextDocument): void {
-    const about = document.uri.toString();
-    this.#timers.get(about)?.dispose();
-    this.#timers.delete(about);
-    this.#release(about);
+    const documentKey = document.uri.toString();
+    this.#timers.get(documentKey)?.dispose();
+    this.#timers.delete(documentKey);
+    this.#release(documentKey);
   }
 }

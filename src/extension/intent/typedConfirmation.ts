@@ -7,16 +7,16 @@ import { showModal, setInputBoxText } from '../messages.ts';
  * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never
  * prefilled, and validates only on Enter.
  */
-export function confirmed(confirmation: Confirmation): Promise<boolean> {
-  return confirmation.kind === 'modal' ? confirmedModally(confirmation) : confirmedByTyping(confirmation);
+export function requestConfirmation(confirmation: Confirmation): Promise<boolean> {
+  return confirmation.kind === 'modal' ? confirmWithDialog(confirmation) : confirmByTyping(confirmation);
 }
 
-async function confirmedModally(confirmation: Extract<Confirmation, { kind: 'modal' }>): Promise<boolean> {
+async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'modal' }>): Promise<boolean> {
   const { title, detail, button } = confirmation;
   return (await showModal(title, detail, button)) === button;
 }
 
-function confirmedByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
+function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
   const { title, prompt, expected, mistake } = confirmation;
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title, prompt });

@@ -9,14 +9,14 @@ import { showWarning, withProgressNotification } from '../messages.ts';
 
 /** Shows a progress notification for a long-running task. */
 
-export interface WatchedWork {
+export interface WatchedTask {
   /** Identifies the task in the prompt that appears when it takes long, such as "VM 105 (db-01)". */
-  readonly who: string;
+  readonly label: string;
   readonly ended: Promise<unknown>;
   /** Returns the current Proxmox task, if known. */
   readonly task: () => TaskAddress | null;
   readonly progress: {
-    readonly read: () => { readonly message: string; readonly share: number };
+    readonly read: () => { readonly message: string; readonly percent: number };
     readonly onDidChange: Event<void>;
     /** Omitted if the task cannot be canceled. */
     readonly cancel?: () => void;
@@ -27,8 +27,8 @@ export interface WatchedWork {
  * Shows a progress notification until the task finishes. After two minutes, asks whether to keep waiting, stop
  * watching or open the task log.
  */
-export function watchWithProgress(title: string, work: WatchedWork): Promise<'ended' | 'stopped'> {
-  const { who, ended, task, progress } = work;
+export function watchWithProgress(title: string, work: WatchedTask): Promise<'ended' | 'stopped'> {
+  const { label, ended, task, progress } = work;
   return watchLong({
     clock: systemClock,
     limitMs: watchLimitMs,
@@ -40,8 +40,8 @@ export function watchWithProgress(title: string, work: WatchedWork): Promise<'en
           let reported = 0;
           const read = (): void => {
             const now = progress.read();
-            report(now.message, Math.max(0, now.share - reported));
-            reported = Math.max(reported, now.share);
+            report(now.message, Math.max(0, now.percent - reported));
+            reported = Math.max(reported, now.percent);
           };
           const changes = progress.onDidChange(read);
           token.onCancellationRequested(() => progress.cancel?.());
@@ -53,7 +53,7 @@ export function watchWithProgress(title: string, work: WatchedWork): Promise<'en
       ),
     prompt: (watchedMs) =>
       showWarning(
-        longWatchSentence(who, formatDuration(watchedMs)),
+        longWatchSentence(label, formatDuration(watchedMs)),
         ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
       ),
     openLog: async () => {

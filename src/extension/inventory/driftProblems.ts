@@ -7,9 +7,9 @@ import { netboxScheme } from '../documentSchemes.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
 /** Publishes the differences between NetBox and Proxmox in the Problems panel, as diagnostics of a read-only document. */
-export class DriftProblems implements Disposable {
+export class DriftDiagnostics implements Disposable {
   readonly #labelOf: (connectionId: string, subject: string) => string;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox-netbox');
   readonly #changed = new vscode.EventEmitter<vscode.Uri>();
   readonly #documents = new Map<string, DriftDocument>();
@@ -22,7 +22,7 @@ export class DriftProblems implements Disposable {
         this.#documents.get(query)?.text ?? `# ${virtualDocumentMessages.netboxNotCompared()}\n`,
     });
     for (const part of [this.#collection, this.#changed, provider])
-      this.#owned.add(toDisposable(() => part.dispose()));
+      this.#disposables.add(toDisposable(() => part.dispose()));
   }
 
   /** Updates the diagnostics. A connection without a current comparison keeps its previous ones. */
@@ -40,7 +40,7 @@ export class DriftProblems implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   #set(connectionId: string, document: DriftDocument | null): void {

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger.ts';
 import type { NetBoxInput } from '../connections/openConnection.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
-import { userValue } from '../settings/userValue.ts';
+import { getUserSetting } from '../settings/userValue.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
 
 /** Builds the NetBox configuration of the built-in aggregators from the settings and the stored token. */
@@ -19,29 +19,29 @@ export async function netboxInputOf(
   others: readonly ConnectionSetting[],
   { secrets, logger }: { readonly secrets: ConnectionSecrets; readonly logger: Logger },
 ): Promise<NetBoxInput | null> {
-  const value = userValue('netbox');
+  const value = getUserSetting('netbox');
   if (value === undefined || value === null) return null;
   const { parseNetBoxSetting, toNetBoxInput } = await import('../settings/netboxSetting.ts');
   const netbox = parseNetBoxSetting(value);
   if (netbox === null) return null;
-  const leaveOut = (why: string): null => {
-    logger.warn(`NetBox sync is disabled for ${setting.name}: ${why}`);
+  const skip = (reason: string): null => {
+    logger.warn(`NetBox sync is disabled for ${setting.name}: ${reason}`);
     return null;
   };
-  if ('fault' in netbox) return leaveOut(`the setting proxbox.netbox is invalid (${netbox.fault})`);
+  if ('validationError' in netbox) return skip(`the setting proxbox.netbox is invalid (${netbox.validationError})`);
   const names = setting.clusters.map(({ name }) => name);
   const earlier = others.slice(
     0,
     others.findIndex(({ id }) => id === setting.id),
   );
-  const namesake = earlier.find(
+  const conflicting = earlier.find(
     (other) =>
       other.enabled && other.kind === 'proxmox' && other.clusters.some(({ name }) => names.includes(name)),
   );
-  if (namesake !== undefined) return leaveOut(`${namesake.name} has a cluster with the same name`);
+  if (conflicting !== undefined) return skip(`${conflicting.name} has a cluster with the same name`);
   const secretResult = await secrets.read(netboxSecretId);
   if (secretResult.state !== 'found' || secretResult.secret.kind !== 'netbox')
-    return leaveOut('no token is stored. Run "Proxbox: Connect NetBox…"');
+    return skip('no token is stored. Run "Proxbox: Connect NetBox…"');
   return toNetBoxInput(netbox, secretResult.secret.token, names);
 }
 

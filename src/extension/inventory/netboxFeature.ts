@@ -5,18 +5,18 @@ import type { Services } from '../services.ts';
 /** Loads the NetBox view when the first cluster appears or a command needs it. */
 export class NetBoxFeature implements Disposable {
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly load = loadOnce(async () => {
     const { NetBoxViews } = await import('./netboxViews.ts');
-    return this.#owned.add(new NetBoxViews(this.#services));
+    return this.#disposables.add(new NetBoxViews(this.#services));
   });
 
   constructor(services: Services) {
     this.#services = services;
-    const firstAnswer = this.#owned.add(
+    const firstResponseListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
-        firstAnswer.dispose();
+        firstResponseListener.dispose();
         void this.load().catch((error: unknown) =>
           services.logger.error('Failed to load the NetBox view', { error }),
         );
@@ -25,6 +25,6 @@ export class NetBoxFeature implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 }

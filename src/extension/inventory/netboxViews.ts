@@ -8,20 +8,20 @@ import { netboxRows } from '../../ui/netbox/netboxRows.ts';
 import { subjectLabel } from '../../ui/netbox/subjectLabel.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
-import { DriftProblems } from './driftProblems.ts';
+import { DriftDiagnostics } from './driftProblems.ts';
 
 /** The NetBox view and its poller, which also supplies the NetBox data that other views show. */
 export class NetBoxViews implements Disposable {
   readonly services: Services;
   readonly poller: NetBoxPoller;
   readonly view: ListView;
-  readonly #owned = new DisposableStore();
-  readonly #problems: DriftProblems;
+  readonly #disposables = new DisposableStore();
+  readonly #problems: DriftDiagnostics;
 
   constructor(services: Services) {
     this.services = services;
     const { registry, model } = services;
-    this.poller = this.#owned.add(
+    this.poller = this.#disposables.add(
       new NetBoxPoller({
         clock: systemClock,
         connections: () =>
@@ -33,11 +33,11 @@ export class NetBoxViews implements Disposable {
           })),
       }),
     );
-    this.#problems = this.#owned.add(
-      new DriftProblems((connectionId, subject) => this.labelOf(connectionId, subject)),
+    this.#problems = this.#disposables.add(
+      new DriftDiagnostics((connectionId, subject) => this.labelOf(connectionId, subject)),
     );
-    const need = this.#owned.add(new DataNeed(() => this.need()));
-    this.view = this.#owned.add(
+    const need = this.#disposables.add(new DataNeed(() => this.need()));
+    this.view = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.netbox',
         rows: () =>
@@ -49,9 +49,9 @@ export class NetBoxViews implements Disposable {
         onDidChangeVisibility: (visible) => need.set(visible),
       }),
     );
-    this.#owned.add(this.poller.onDidChange(() => this.#draw()));
+    this.#disposables.add(this.poller.onDidChange(() => this.#render()));
     // An aggregator that has just connected may have NetBox configured.
-    this.#owned.add(
+    this.#disposables.add(
       model.onDidChange(({ connections }) => {
         if (connections.size > 0) void this.poller.refresh();
       }),
@@ -61,7 +61,7 @@ export class NetBoxViews implements Disposable {
 
   /** Keeps the clusters and NetBox polled until the result is disposed. */
   need(): Disposable {
-    const handles = [this.services.registry.need(), this.poller.watch()];
+    const handles = [this.services.registry.acquireData(), this.poller.watch()];
     return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
   }
 
@@ -71,10 +71,10 @@ export class NetBoxViews implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
-  #draw(): void {
+  #render(): void {
     const { snapshots: pictures } = this.poller;
     noteNetBox(this.services.model, pictures);
     this.#problems.show(pictures);

@@ -11,17 +11,17 @@ export class KnownSecrets {
   #values: readonly string[] = [];
 
   add(secret: ConnectionSecret): void {
-    const reported = valuesOf(secret);
-    const fresh = reported.filter((value) => value.length >= shortestSecret && !this.#values.includes(value));
-    if (fresh.length === 0) return;
-    this.#values = [...this.#values, ...fresh].sort((a, b) => b.length - a.length);
+    const values = valuesOf(secret);
+    const added = values.filter((value) => value.length >= shortestSecret && !this.#values.includes(value));
+    if (added.length === 0) return;
+    this.#values = [...this.#values, ...added].sort((a, b) => b.length - a.length);
   }
 
   /** Redacts all known secrets from a text, including their JSON-escaped forms. */
   removeFrom(text: string): string {
     return this.#values.reduce(
-      (left, value) =>
-        left.replaceAll(value, '[redacted]').replaceAll(JSON.stringify(value).slice(1, -1), '[redacted]'),
+      (result, value) =>
+        result.replaceAll(value, '[redacted]').replaceAll(JSON.stringify(value).slice(1, -1), '[redacted]'),
       text,
     );
   }

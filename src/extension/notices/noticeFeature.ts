@@ -10,12 +10,12 @@ import { showNotification } from './showNotice.ts';
  */
 export class NotificationFeature implements Disposable {
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
 
   /** @param isWatched returns whether the user is currently viewing a cluster's page. */
   constructor(services: Services, isWatched: (clusterId: string) => boolean) {
     this.#services = services;
-    const firstClusterListener = this.#owned.add(
+    const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
         firstClusterListener.dispose();
@@ -27,7 +27,7 @@ export class NotificationFeature implements Disposable {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   async #watch(isWatched: (clusterId: string) => boolean): Promise<void> {
@@ -43,7 +43,7 @@ export class NotificationFeature implements Disposable {
       isPageVisible: isWatched,
       tell: (notification: Notification) => void showNotification(this.#services.logger, notification),
     };
-    const watch = this.#owned.add(new NoticeWatch(options));
-    this.#owned.add(tellAtStart({ ...options, isPageVisible: (id) => isWatched(id) || watch.hasReported(id) }));
+    const watch = this.#disposables.add(new NoticeWatch(options));
+    this.#disposables.add(tellAtStart({ ...options, isPageVisible: (id) => isWatched(id) || watch.hasReported(id) }));
   }
 }

@@ -1,12 +1,12 @@
 import type { NotificationSettings } from '../../domain/notifications/noticeKinds.ts';
 import { disarmedLimitMs } from '../settings/disarmedSetting.ts';
-import { userValue } from '../settings/userValue.ts';
+import { getUserSetting } from '../settings/userValue.ts';
 
 const minuteMs = 60_000;
 
 /** The notification settings, read on each access. Invalid values fall back to the default. */
 export const notificationSettings: NotificationSettings = {
-  isEnabled: (kind) => userValue(`notifications.${kind}`) !== false,
+  isEnabled: (kind) => getUserSetting(`notifications.${kind}`) !== false,
   get stuckAfterMs() {
     return minutes('stuckAfterMinutes', 3) * minuteMs;
   },
@@ -15,7 +15,7 @@ export const notificationSettings: NotificationSettings = {
   },
 };
 
-function minutes(key: string, otherwise: number): number {
-  const value = userValue(`notifications.${key}`);
-  return typeof value === 'number' && value >= 1 && value <= 10_080 ? value : otherwise;
+function minutes(key: string, fallback: number): number {
+  const value = getUserSetting(`notifications.${key}`);
+  return typeof value === 'number' && value >= 1 && value <= 10_080 ? value : fallback;
 }

@@ -5,7 +5,7 @@ import { waitForDismissal } from '../../domain/notifications/noticeEnd.ts';
 import type { Notification } from '../../domain/notifications/noticeKinds.ts';
 import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { showUntil } from '../messages.ts';
+import { showNotificationUntil } from '../messages.ts';
 
 /**
  * Shows a notification until its condition ends or the user has had time to read it. It uses a progress notification,
@@ -23,7 +23,7 @@ export async function showNotification(logger: Logger, notification: Notificatio
     ),
   ];
   try {
-    await showUntil(
+    await showNotificationUntil(
       text,
       links,
       waitForDismissal(notification, systemClock, () => vscode.window.state.active),

@@ -111,17 +111,17 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
   for (const [index, entry] of value.entries()) {
     const id = entryId(entry);
     if (connections.length === maxConnections) {
-      const left = value.length - index;
+      const remaining = value.length - index;
       problems.push({
         index,
         id,
-        message: settingMessages.tooManyConnections({ max: maxConnections, ignored: left }),
+        message: settingMessages.tooManyConnections({ max: maxConnections, ignored: remaining }),
       });
       break;
     }
-    const sorted = sortClusters(entry);
-    for (const message of sorted.problems) problems.push({ index, id, message });
-    const parsed = connectionSettingSchema.safeParse(sorted.entry);
+    const filtered = dropInvalidClusters(entry);
+    for (const message of filtered.problems) problems.push({ index, id, message });
+    const parsed = connectionSettingSchema.safeParse(filtered.entry);
     if (!parsed.success) problems.push({ index, id, message: issueText(parsed.error) });
     else if (ids.has(parsed.data.id))
       problems.push({ index, id, message: settingMessages.duplicateId({ id: parsed.data.id }) });
@@ -137,20 +137,20 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
  * Removes the invalid clusters from an entry and reports them, so that the rest of the connection still works. If all
  * clusters are invalid, the entry is returned unchanged and fails validation as a whole.
  */
-function sortClusters(entry: unknown): { readonly entry: unknown; readonly problems: readonly string[] } {
+function dropInvalidClusters(entry: unknown): { readonly entry: unknown; readonly problems: readonly string[] } {
   const list = clustersOf(entry);
   if (list === null) return { entry, problems: [] };
-  const faults = clusterFaults(list);
-  const usable = list.filter((_, place) => faults[place] === null);
+  const errors = validateClusters(list);
+  const usable = list.filter((_, position) => errors[position] === null);
   if (usable.length === 0 || usable.length === list.length) return { entry, problems: [] };
   return {
     entry: { ...(entry as object), clusters: usable },
-    problems: faults.flatMap((fault, place) => (fault === null ? [] : [`clusters.${place}: ${fault}`])),
+    problems: errors.flatMap((validationError, position) => (validationError === null ? [] : [`clusters.${position}: ${validationError}`])),
   };
 }
 
 /** Returns the validation error of each cluster, or `null` for a valid one. */
-function clusterFaults(list: readonly unknown[]): (string | null)[] {
+function validateClusters(list: readonly unknown[]): (string | null)[] {
   const names = new Set<string>();
   return list.map((cluster) => {
     const parsed = clusterSettingSchema.safeParse(cluster);
@@ -168,14 +168,14 @@ function clustersOf(entry: unknown): readonly unknown[] | null {
 }
 
 /** Returns the value to save for an edited connection, including the invalid clusters of the old entry. */
-export function keepUnusable(before: unknown, setting: ConnectionSetting): unknown {
+export function preserveInvalidClusters(before: unknown, setting: ConnectionSetting): unknown {
   const list = clustersOf(before);
   if (setting.kind !== 'proxmox' || list === null) return setting;
-  const faults = clusterFaults(list);
-  if (faults.every((fault) => fault !== null)) return setting;
+  const errors = validateClusters(list);
+  if (errors.every((validationError) => validationError !== null)) return setting;
   return {
     ...setting,
-    clusters: [...setting.clusters, ...list.filter((_, place) => faults[place] !== null)],
+    clusters: [...setting.clusters, ...list.filter((_, position) => errors[position] !== null)],
   };
 }
 
@@ -193,7 +193,7 @@ export function issueText(error: z.ZodError): string {
 }
 
 /** Derives an unused ID from a name. "Prod API" becomes `prod-api`, or `prod-api-2` if that is taken. */
-export function freeConnectionId(name: string, taken: ReadonlySet<string>): string {
+export function unusedConnectionId(name: string, taken: ReadonlySet<string>): string {
   const base =
     name
       .toLowerCase()

@@ -1,4 +1,4 @@
-import { userValue } from './userValue.ts';
+import { getUserSetting } from './userValue.ts';
 
 export const disarmedSetting = 'proxbox.disarmedMinutes';
 
@@ -9,7 +9,7 @@ const defaultMinutes = 30;
  * default.
  */
 export function disarmedLimitMs(): number {
-  const minutes = userValue('disarmedMinutes');
-  const isSane = typeof minutes === 'number' && minutes >= 1 && minutes <= 10_080;
-  return (isSane ? minutes : defaultMinutes) * 60_000;
+  const minutes = getUserSetting('disarmedMinutes');
+  const isValid = typeof minutes === 'number' && minutes >= 1 && minutes <= 10_080;
+  return (isValid ? minutes : defaultMinutes) * 60_000;
 }

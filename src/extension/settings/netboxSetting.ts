@@ -37,15 +37,15 @@ const netboxSettingSchema = z.strictObject({
 export type NetBoxSetting = z.infer<typeof netboxSettingSchema>;
 
 /** Returns the parsed setting, `null` if it is empty, or a validation error. */
-export function parseNetBoxSetting(value: unknown): NetBoxSetting | null | { readonly fault: string } {
+export function parseNetBoxSetting(value: unknown): NetBoxSetting | null | { readonly validationError: string } {
   if (value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0))
     return null;
   const parsed = netboxSettingSchema.safeParse(value);
-  if (!parsed.success) return { fault: issueText(parsed.error) };
+  if (!parsed.success) return { validationError: issueText(parsed.error) };
   // Also validate the resulting configuration. If it were invalid, the aggregator would not start and its clusters
   // would be unavailable too.
   const input = netboxConfigSchema.safeParse(toNetBoxInput(parsed.data, 'token', []));
-  return input.success ? parsed.data : { fault: issueText(input.error) };
+  return input.success ? parsed.data : { validationError: issueText(input.error) };
 }
 
 /** Converts the setting into the NetBox configuration of an embedded aggregator for these clusters. */

@@ -1,11 +1,11 @@
 import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyConfirmation.ts';
-import { setUserValue, userValue } from './userValue.ts';
+import { setUserSetting, getUserSetting } from './userValue.ts';
 
 /**
  * Returns a cluster's protection level from the user settings, so that a workspace cannot lower it. An unlisted
  * cluster is `guarded`, and an invalid value counts as the strictest level.
  */
-export function protectionOf(clusterId: string): ProtectionLevel {
+export function getProtection(clusterId: string): ProtectionLevel {
   const value = levels()[settingKey(clusterId)];
   if (value === undefined) return 'guarded';
   return protectionLevels.find((level) => level === value) ?? 'protected';
@@ -14,7 +14,7 @@ export function protectionOf(clusterId: string): ProtectionLevel {
 /** Saves a cluster's protection level in the user settings. */
 export async function setProtection(clusterId: string, level: ProtectionLevel): Promise<void> {
   const next = { ...levels(), [settingKey(clusterId)]: level };
-  await setUserValue('protection', next);
+  await setUserSetting('protection', next);
 }
 
 /** Returns the connection ID and cluster key, such as `demo.prod`. */
@@ -23,6 +23,6 @@ function settingKey(clusterId: string): string {
 }
 
 function levels(): Readonly<Record<string, unknown>> {
-  const value = userValue('protection');
+  const value = getUserSetting('protection');
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

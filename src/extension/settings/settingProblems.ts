@@ -8,10 +8,10 @@ import { settingMessages } from './settingMessages.ts';
 
 /** Warns the user about invalid entries in the `proxbox.connections` setting. */
 
-const loggedProblems = 20;
+const maxLoggedProblems = 20;
 
 /** Reports errors in the connection list once, and again only when they change. */
-export class SettingProblems {
+export class SettingProblemReporter {
   readonly #logger: Logger;
   #reported = '';
 
@@ -25,10 +25,10 @@ export class SettingProblems {
     this.#reported = key;
     const [first] = problems;
     if (first === undefined) return;
-    for (const problem of problems.slice(0, loggedProblems))
+    for (const problem of problems.slice(0, maxLoggedProblems))
       this.#logger.warn('Invalid connection in the settings', { ...problem });
-    if (problems.length > loggedProblems)
-      this.#logger.warn(`${problems.length - loggedProblems} more connections are invalid`);
+    if (problems.length > maxLoggedProblems)
+      this.#logger.warn(`${problems.length - maxLoggedProblems} more connections are invalid`);
     void showProblem(first, problems.length - 1);
   }
 }

@@ -14,11 +14,11 @@ type WrittenKey = 'connections' | 'protection' | 'netbox';
  *
  * @param key the setting's name without the `proxbox.` prefix.
  */
-export function userValue(key: string): unknown {
+export function getUserSetting(key: string): unknown {
   return vscode.workspace.getConfiguration(section).inspect<unknown>(key)?.globalValue;
 }
 
 /** Writes a setting to the remote settings if they already define it, and otherwise to the user settings. */
-export async function setUserValue(key: WrittenKey, value: unknown): Promise<void> {
+export async function setUserSetting(key: WrittenKey, value: unknown): Promise<void> {
   await vscode.workspace.getConfiguration(section).update(key, value, vscode.ConfigurationTarget.Global);
 }

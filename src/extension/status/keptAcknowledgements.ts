@@ -8,16 +8,16 @@ const stateKey = 'proxbox.acknowledgements';
  * Restores the alarm acknowledgments of earlier sessions and saves new ones. When an acknowledged alarm ends, it also
  * clears the shared acknowledgment on the aggregator.
  */
-export function keepAcknowledgements({ model, userState, registry, logger }: Services): Disposable {
+export function persistAcknowledgements({ model, userState, registry, logger }: Services): Disposable {
   const { acknowledgements } = model.alarms;
-  const owned = new DisposableStore();
+  const disposables = new DisposableStore();
   acknowledgements.restore(userState.get(stateKey), systemClock.now());
-  owned.add(acknowledgements.onDidRequestSave((stored) => void userState.update(stateKey, stored)));
-  owned.add(
+  disposables.add(acknowledgements.onDidRequestSave((stored) => void userState.update(stateKey, stored)));
+  disposables.add(
     acknowledgements.onDidEnd(({ connectionId, cluster, ...ended }) => {
-      const reported = registry.active.get(connectionId)?.intent.endAcknowledgement(cluster, ended);
-      reported?.catch((error: unknown) => logger.info('Failed to clear an acknowledgment', { error }));
+      const request = registry.active.get(connectionId)?.intent.endAcknowledgement(cluster, ended);
+      request?.catch((error: unknown) => logger.info('Failed to clear an acknowledgment', { error }));
     }),
   );
-  return owned;
+  return disposables;
 }

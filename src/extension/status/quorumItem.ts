@@ -5,7 +5,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { userValue } from '../settings/userValue.ts';
+import { getUserSetting } from '../settings/userValue.ts';
 
 const backgrounds = {
   none: undefined,
@@ -14,23 +14,23 @@ const backgrounds = {
 } as const;
 
 /** The extension's status bar item. It shows the most severe alarm or the worst quorum state of all clusters. */
-export class QuorumItem implements Disposable {
+export class QuorumStatusBarItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #model: FleetModel;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   #tick: Disposable | null = null;
   #isShown = false;
-  readonly #need: DataNeed;
+  readonly #dataLease: DataNeed;
 
   /** @param need acquires a lease on live data, which is held while the item is enabled. */
-  constructor(model: FleetModel, need: () => Disposable) {
+  constructor(model: FleetModel, acquireData: () => Disposable) {
     this.#model = model;
-    this.#need = this.#owned.add(new DataNeed(need));
+    this.#dataLease = this.#disposables.add(new DataNeed(acquireData));
     this.#item = vscode.window.createStatusBarItem('proxbox.quorum', vscode.StatusBarAlignment.Left, -10);
     this.#item.name = extensionMessages.statusBarName();
-    this.#owned.add(this.#item);
-    this.#owned.add(model.onDidChange(() => this.#render()));
-    this.#owned.add(
+    this.#disposables.add(this.#item);
+    this.#disposables.add(model.onDidChange(() => this.#render()));
+    this.#disposables.add(
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (event.affectsConfiguration('proxbox.statusBar')) this.#render();
       }),
@@ -45,15 +45,15 @@ export class QuorumItem implements Disposable {
 
   dispose(): void {
     this.#tick?.dispose();
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   #render(): void {
     this.#tick?.dispose();
     this.#tick = null;
     const summary = summarizeQuorum(this.#model, systemClock.now());
-    const enabled = userValue('statusBar.enabled') !== false;
-    this.#need.set(enabled);
+    const enabled = getUserSetting('statusBar.enabled') !== false;
+    this.#dataLease.set(enabled);
     this.#isShown = summary.visible && enabled;
     if (!this.#isShown) {
       this.#item.hide();
@@ -81,14 +81,14 @@ export class QuorumItem implements Disposable {
     this.#item.tooltip = tooltip;
     this.#item.backgroundColor = backgrounds[summary.background];
     this.#item.accessibilityInformation = { label: summary.accessibleLabel };
-    this.#leadTo(summary.target);
+    this.#setCommand(summary.target);
   }
 
   /**
    * Sets the command only if it changed. VS Code discards the previous command's handle, which would drop a click in
    * flight.
    */
-  #leadTo({ command, argument }: QuorumSummary['target']): void {
+  #setCommand({ command, argument }: QuorumSummary['target']): void {
     const known = this.#item.command;
     if (typeof known === 'object' && known.command === command && known.arguments?.[0] === argument) return;
     this.#item.command = {

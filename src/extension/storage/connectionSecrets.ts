@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import { extensionMessages } from '../extensionMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
-import type { SecretTurns } from './secretTurns.ts';
+import type { SecretWriteGuard } from './secretTurns.ts';
 
 /** Stores the secrets of connections in VS Code's SecretStorage. */
 
@@ -18,16 +18,16 @@ export type SecretReadResult =
 export class ConnectionSecrets {
   readonly #storage: vscode.SecretStorage;
   readonly #known: KnownSecrets;
-  readonly #turns: SecretTurns | null;
+  readonly #writeGuard: SecretWriteGuard | null;
 
   /**
    * @param known receives every secret that is read or stored, so that the log can redact it.
    * @param turns guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
    */
-  constructor(storage: vscode.SecretStorage, known: KnownSecrets, turns: SecretTurns | null = null) {
+  constructor(storage: vscode.SecretStorage, known: KnownSecrets, writeGuard: SecretWriteGuard | null = null) {
     this.#storage = storage;
     this.#known = known;
-    this.#turns = turns;
+    this.#writeGuard = writeGuard;
   }
 
   async read(connectionId: string): Promise<SecretReadResult> {
@@ -50,28 +50,28 @@ export class ConnectionSecrets {
   }
 
   /** Has the log redact a secret that is only being tested. */
-  note(secret: ConnectionSecret): void {
+  registerForRedaction(secret: ConnectionSecret): void {
     this.#known.add(secret);
   }
 
   /** Throws if storing a secret now would discard another window's secrets. Call it before prompting for one. */
-  check(): void {
-    this.#turns?.check();
+  assertWritable(): void {
+    this.#writeGuard?.assertWritable();
   }
 
   /** Stores a secret. Rejects if that would discard another window's secrets. */
   async store(connectionId: string, secret: ConnectionSecret): Promise<void> {
     this.#known.add(secret);
-    this.check();
+    this.assertWritable();
     await this.#storage.store(storageKey(connectionId), JSON.stringify(secret));
-    this.#turns?.note();
+    this.#writeGuard?.recordWrite();
   }
 
   /** Deletes a secret. Rejects if that would discard another window's secrets. */
-  async forget(connectionId: string): Promise<void> {
-    this.check();
+  async delete(connectionId: string): Promise<void> {
+    this.assertWritable();
     await this.#storage.delete(storageKey(connectionId));
-    this.#turns?.note();
+    this.#writeGuard?.recordWrite();
   }
 
   /** Calls the listener with a connection's ID when its secret changes in any window. */

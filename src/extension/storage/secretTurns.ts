@@ -8,26 +8,26 @@ import { extensionMessages } from '../extensionMessages.ts';
  * own copy of all secrets, which would discard those stored elsewhere. The marker file contains a random ID of the
  * last write, and no secret.
  */
-export class SecretTurns {
+export class SecretWriteGuard {
   readonly #folder: string;
-  #known: string | null;
+  #lastSeenWriteId: string | null;
 
   /** @param folder a folder that all of the user's windows share. */
   constructor(folder: string) {
     this.#folder = folder;
-    this.#known = this.#read();
+    this.#lastSeenWriteId = this.#read();
   }
 
   /** Throws if storing a secret now would discard what another window has stored. */
-  check(): void {
-    if (this.#read() !== this.#known) throw new Error(extensionMessages.secretsChangedElsewhere());
+  assertWritable(): void {
+    if (this.#read() !== this.#lastSeenWriteId) throw new Error(extensionMessages.secretsChangedElsewhere());
   }
 
   /** Records that this window has stored secrets, so that other windows can detect it. */
-  note(): void {
-    this.#known = randomUUID();
+  recordWrite(): void {
+    this.#lastSeenWriteId = randomUUID();
     mkdirSync(this.#folder, { recursive: true });
-    writeFileSync(this.#file, this.#known);
+    writeFileSync(this.#file, this.#lastSeenWriteId);
   }
 
   get #file(): string {

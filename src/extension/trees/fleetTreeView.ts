@@ -17,35 +17,35 @@ export class FleetTreeView implements Disposable {
   readonly #tree: FleetTree;
   readonly #provider: FleetTreeProvider;
   readonly #view: vscode.TreeView<RowElement>;
-  readonly #owned = new DisposableStore();
-  #second: Disposable | null = null;
+  readonly #disposables = new DisposableStore();
+  #tickTimer: Disposable | null = null;
 
   /** @param need acquires a lease on live data, which is held while the view is visible. */
-  constructor(tree: FleetTree, onDidChangeFilter: Event<void>, need: () => Disposable) {
+  constructor(tree: FleetTree, onDidChangeFilter: Event<void>, acquireData: () => Disposable) {
     this.#tree = tree;
-    this.#provider = this.#owned.add(new FleetTreeProvider(tree));
-    this.#view = this.#owned.add(
+    this.#provider = this.#disposables.add(new FleetTreeProvider(tree));
+    this.#view = this.#disposables.add(
       vscode.window.createTreeView('proxbox.clusters', {
         treeDataProvider: this.#provider,
         canSelectMany: true,
         showCollapseAll: true,
       }),
     );
-    const held = this.#owned.add(new DataNeed(need));
-    this.#owned.add(
+    const dataLease = this.#disposables.add(new DataNeed(acquireData));
+    this.#disposables.add(
       this.#view.onDidChangeVisibility(({ visible }) => {
-        held.set(visible);
-        this.#count();
+        dataLease.set(visible);
+        this.#updateTickTimer();
       }),
     );
-    held.set(this.#view.visible);
-    this.#owned.add(
+    dataLease.set(this.#view.visible);
+    this.#disposables.add(
       tree.onDidChange(() => {
         this.#decorate();
-        this.#count();
+        this.#updateTickTimer();
       }),
     );
-    this.#owned.add(onDidChangeFilter(() => this.#decorate()));
+    this.#disposables.add(onDidChangeFilter(() => this.#decorate()));
     this.#decorate();
   }
 
@@ -71,8 +71,8 @@ export class FleetTreeView implements Disposable {
   }
 
   dispose(): void {
-    this.#second?.dispose();
-    this.#owned.dispose();
+    this.#tickTimer?.dispose();
+    this.#disposables.dispose();
   }
 
   #becomesSelected(id: string): Promise<boolean> {
@@ -92,17 +92,17 @@ export class FleetTreeView implements Disposable {
   }
 
   /** Updates countdowns every second while there are any and the view is visible. */
-  #count(): void {
+  #updateTickTimer(): void {
     const isDue = this.#view.visible && this.#tree.isCounting;
     if (!isDue) {
-      this.#second?.dispose();
-      this.#second = null;
+      this.#tickTimer?.dispose();
+      this.#tickTimer = null;
       return;
     }
-    this.#second ??= systemClock.setTimeout(() => {
-      this.#second = null;
+    this.#tickTimer ??= systemClock.setTimeout(() => {
+      this.#tickTimer = null;
       this.#tree.tick();
-      this.#count();
+      this.#updateTickTimer();
     }, 1_000);
   }
 

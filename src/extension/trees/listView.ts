@@ -19,7 +19,7 @@ export interface ListViewOptions {
 export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   readonly view: vscode.TreeView<ListRow>;
   readonly #options: ListViewOptions;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #changed = new vscode.EventEmitter<undefined>();
   #shown = '';
 
@@ -32,9 +32,9 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
       canSelectMany: options.canSelectMany,
     });
     const { view } = this;
-    this.#owned.add(toDisposable(() => view.dispose()));
+    this.#disposables.add(toDisposable(() => view.dispose()));
     const visibility = view.onDidChangeVisibility(({ visible }) => options.onDidChangeVisibility(visible));
-    this.#owned.add(toDisposable(() => visibility.dispose()));
+    this.#disposables.add(toDisposable(() => visibility.dispose()));
     options.onDidChangeVisibility(view.visible);
   }
 
@@ -52,7 +52,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
 
   getTreeItem(row: ListRow): vscode.TreeItem {
     const { TreeItemCollapsibleState: Fold } = vscode;
-    const fold = row.children.length === 0 ? Fold.None : row.isOpen ? Fold.Expanded : Fold.Collapsed;
+    const fold = row.children.length === 0 ? Fold.None : row.isVirtualized ? Fold.Expanded : Fold.Collapsed;
     const item = new vscode.TreeItem(row.label, fold);
     item.id = row.id;
     item.description = row.description;
@@ -70,7 +70,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
     this.#changed.dispose();
   }
 }

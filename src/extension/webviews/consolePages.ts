@@ -5,14 +5,14 @@ import type { ConsolePage, PageSurroundings } from '../../ui/pages/consolePage.t
 import { extensionMessages } from '../extensionMessages.ts';
 import type { Services } from '../services.ts';
 import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
-import type { ShownPage } from './shownPage.ts';
+import type { PagePanel } from './shownPage.ts';
 
 /** Opens and restores the extension's webview pages. A page that is already open is revealed instead. */
-export class ConsolePages implements Disposable {
+export class PageManager implements Disposable {
   readonly #services: Services;
   readonly #sources: PageSources;
-  readonly #owned = new DisposableStore();
-  readonly #shown = new Set<ShownPage>();
+  readonly #disposables = new DisposableStore();
+  readonly #shown = new Set<PagePanel>();
 
   constructor(services: Services, sources: PageSources) {
     this.#services = services;
@@ -21,7 +21,7 @@ export class ConsolePages implements Disposable {
       const serializer = vscode.window.registerWebviewPanelSerializer(type, {
         deserializeWebviewPanel: (panel, state: unknown) => this.#restore(type, panel, state),
       });
-      this.#owned.add(toDisposable(() => serializer.dispose()));
+      this.#disposables.add(toDisposable(() => serializer.dispose()));
     }
   }
 
@@ -35,19 +35,19 @@ export class ConsolePages implements Disposable {
    */
   async open(
     type: PageType,
-    about: string,
+    pageKey: string,
     { isBeside = false, isPreview = false } = {},
   ): Promise<ConsolePage> {
-    const { openPage, show } = await this.#load(type, about);
-    const known = this.#find(type, about);
+    const { openPage, show } = await this.#load(type, pageKey);
+    const known = this.#find(type, pageKey);
     if (known !== undefined) {
       known.isPreview = false;
       known.panel.reveal(undefined, isBeside);
-      known.page.turnTo?.(about);
+      known.page.turnTo?.(pageKey);
       return known.page;
     }
-    const page = openPage(about);
-    if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: about }));
+    const page = openPage(pageKey);
+    if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
     const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
     const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
@@ -59,25 +59,25 @@ export class ConsolePages implements Disposable {
   }
 
   /** Returns the key of the active editor if it is a page of this type. */
-  activeAbout(type: PageType): string | undefined {
+  activePageKey(type: PageType): string | undefined {
     return [...this.#shown].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
   }
 
-  isVisible(type: PageType, about: string): boolean {
-    return this.#find(type, about)?.panel.visible === true;
+  isVisible(type: PageType, pageKey: string): boolean {
+    return this.#find(type, pageKey)?.panel.visible === true;
   }
 
   dispose(): void {
     for (const shown of this.#shown) shown.dispose();
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   /** Fills a panel that VS Code restored after a reload, or closes it if it is a duplicate or has no content. */
   async #restore(type: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
-    const { restoredAbout } = await import('./shownPage.ts');
-    const about = restoredAbout(state);
-    const { openPage, show } = await this.#load(type, about);
-    const page = this.#find(type, about) === undefined ? openPage(about) : null;
+    const { restoredPageKey } = await import('./shownPage.ts');
+    const pageKey = restoredPageKey(state);
+    const { openPage, show } = await this.#load(type, pageKey);
+    const page = this.#find(type, pageKey) === undefined ? openPage(pageKey) : null;
     if (page === null) {
       panel.dispose();
       return;
@@ -90,20 +90,20 @@ export class ConsolePages implements Disposable {
    * Does all asynchronous loading first, so that the caller can look up and open the page without racing a second
    * call.
    */
-  async #load(type: PageType, about: string) {
-    const [openPage, { ShownPage: Shown }] = await Promise.all([
-      pageKinds[type](this.#sources, about),
+  async #load(type: PageType, pageKey: string) {
+    const [openPage, { PagePanel: Shown }] = await Promise.all([
+      pageKinds[type](this.#sources, pageKey),
       import('./shownPage.ts'),
     ]);
-    const surroundings: PageSurroundings = {
+    const pageServices: PageSurroundings = {
       model: this.#services.model,
       clock: systemClock,
       run: async (command, argument) => void (await vscode.commands.executeCommand(command, argument)),
       copy: async (text) => vscode.env.clipboard.writeText(text),
     };
     return {
-      openPage: (about: string) => openPage(about, surroundings),
-      show: (page: ConsolePage, panel: vscode.WebviewPanel): ShownPage => {
+      openPage: (pageKey: string) => openPage(pageKey, pageServices),
+      show: (page: ConsolePage, panel: vscode.WebviewPanel): PagePanel => {
         const shown = new Shown(this.#services, panel, page);
         this.#shown.add(shown);
         panel.onDidDispose(() => this.#shown.delete(shown));
@@ -112,7 +112,7 @@ export class ConsolePages implements Disposable {
     };
   }
 
-  #previewInActiveGroup(): ShownPage | undefined {
+  #previewInActiveGroup(): PagePanel | undefined {
     const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
     // A newly created panel has no column yet.
     return [...this.#shown].find(
@@ -120,9 +120,9 @@ export class ConsolePages implements Disposable {
     );
   }
 
-  #find(type: PageType, about: string): ShownPage | undefined {
+  #find(type: PageType, pageKey: string): PagePanel | undefined {
     return [...this.#shown].find(
-      ({ panel, page }) => panel.viewType === type && (page.about === about || page.turnTo !== undefined),
+      ({ panel, page }) => panel.viewType === type && (page.about === pageKey || page.turnTo !== undefined),
     );
   }
 }

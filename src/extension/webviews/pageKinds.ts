@@ -12,7 +12,7 @@ export interface PageSources {
   /** NetBox objects and differences. */
   netbox(): Promise<NetBoxPoller>;
   /** Intent documents and runs. The page's own document is loaded first, if it can be read. */
-  plans(about: string): Promise<PlanSources>;
+  plans(pageKey: string): Promise<PlanSources>;
 }
 
 /**
@@ -22,36 +22,36 @@ export interface PageSources {
 export const pageKinds = {
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {
     const { openHaStatusPage } = await import('../../ui/haStatus/haStatusPage.ts');
-    return (about, surroundings) => openHaStatusPage(about, surroundings, sources.poller());
+    return (pageKey, pageServices) => openHaStatusPage(pageKey, pageServices, sources.poller());
   },
   'proxbox.guest': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openGuestPage }, poller] = await Promise.all([
       import('../../ui/guest/guestPage.ts'),
       sources.poller(),
     ]);
-    return (about, surroundings) => openGuestPage(about, surroundings, poller);
+    return (pageKey, pageServices) => openGuestPage(pageKey, pageServices, poller);
   },
-  'proxbox.plan': async (sources: PageSources, about: string): Promise<OpenPage> => {
+  'proxbox.plan': async (sources: PageSources, pageKey: string): Promise<OpenPage> => {
     const [{ openPlanPage }, plans, poller] = await Promise.all([
       import('../../ui/plans/planPage.ts'),
-      sources.plans(about),
+      sources.plans(pageKey),
       sources.poller(),
     ]);
-    return (address, surroundings) => openPlanPage(address, surroundings, plans, poller);
+    return (address, pageServices) => openPlanPage(address, pageServices, plans, poller);
   },
   'proxbox.deletion': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openDeletionPage }, poller] = await Promise.all([
       import('../../ui/approvals/deletionPage.ts'),
       sources.poller(),
     ]);
-    return (about, surroundings) => openDeletionPage(about, surroundings, poller);
+    return (pageKey, pageServices) => openDeletionPage(pageKey, pageServices, poller);
   },
   'proxbox.difference': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openNetBoxPage }, poller] = await Promise.all([
       import('../../ui/netbox/netboxPage.ts'),
       sources.netbox(),
     ]);
-    return (about, surroundings) => openNetBoxPage(about, surroundings, poller);
+    return (pageKey, pageServices) => openNetBoxPage(pageKey, pageServices, poller);
   },
   'proxbox.timeline': async (): Promise<OpenPage> =>
     (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,

@@ -19,7 +19,7 @@ import { tabIcon } from './tabIcon.ts';
 const restoredSchema = z.object({ about: z.string().max(2_000) });
 
 /** Returns the page key from a restored webview's state, or an empty string if the state is invalid. */
-export function restoredAbout(state: unknown): string {
+export function restoredPageKey(state: unknown): string {
   return restoredSchema.safeParse(state).data?.about ?? '';
 }
 
@@ -27,13 +27,13 @@ export function restoredAbout(state: unknown): string {
  * A page in its webview panel. It sends incremental updates while visible, nothing while hidden (the messages would
  * be lost), and the full content when shown again. It is disposed with the panel.
  */
-export class ShownPage implements Disposable {
+export class PagePanel implements Disposable {
   readonly panel: vscode.WebviewPanel;
   readonly page: ConsolePage;
   /** Whether the page is a preview, which the next preview replaces. */
   isPreview = false;
   readonly #services: Services;
-  readonly #owned = new DisposableStore();
+  readonly #disposables = new DisposableStore();
   readonly #changes = new PageChanges();
   /** Whether the webview is listening for messages. */
   #isReady = false;
@@ -43,31 +43,31 @@ export class ShownPage implements Disposable {
     this.panel = panel;
     this.page = page;
     const { extensionUri, registry } = services;
-    const owned = this.#owned;
-    owned.add(page);
-    const need = owned.add(new DataNeed(() => registry.need()));
-    const noteVisibility = (): void => {
+    const disposables = this.#disposables;
+    disposables.add(page);
+    const dataLease = disposables.add(new DataNeed(() => registry.acquireData()));
+    const updateVisibility = (): void => {
       // VS Code unloads a hidden webview, which sends "ready" again when it is shown.
       if (!panel.visible) this.#isReady = false;
-      need.set(panel.visible);
+      dataLease.set(panel.visible);
       page.setVisible?.(panel.visible);
     };
-    owned.add(page.onDidChange(() => this.#send()));
-    owned.add(panel.onDidChangeViewState(noteVisibility));
-    owned.add(panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)));
-    owned.add(panel.onDidDispose(() => owned.dispose()));
+    disposables.add(page.onDidChange(() => this.#send()));
+    disposables.add(panel.onDidChangeViewState(updateVisibility));
+    disposables.add(panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)));
+    disposables.add(panel.onDidDispose(() => disposables.dispose()));
     panel.iconPath = tabIcon(extensionUri);
     panel.webview.options = {
       enableScripts: true,
       enableCommandUris: false,
       localResourceRoots: [vscode.Uri.joinPath(extensionUri, 'dist', 'webview')],
     };
-    noteVisibility();
+    updateVisibility();
     panel.webview.html = pageHtml(panel.webview, extensionUri);
   }
 
   dispose(): void {
-    this.#owned.dispose();
+    this.#disposables.dispose();
   }
 
   #send(): void {
@@ -100,14 +100,14 @@ export class ShownPage implements Disposable {
         return;
       case 'action':
         this.isPreview = false;
-        void this.#act(parsed.action).catch((error: unknown) => {
+        void this.#handleAction(parsed.action).catch((error: unknown) => {
           logger.error(`An action of the ${viewType} page failed`, { error });
           void showError(error instanceof Error ? error.message : extensionMessages.unexpectedError());
         });
     }
   }
 
-  async #act(action: PageAction): Promise<void> {
+  async #handleAction(action: PageAction): Promise<void> {
     if (action.kind === 'input') await this.page.handle(action);
     else await runPageAction(this.#services, action);
   }

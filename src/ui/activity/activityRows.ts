@@ -86,7 +86,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     accessibleLabel: `${label}, ${description}`,
     tooltip: state.explanation,
     contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
-    isOpen: run.state !== 'done',
+    isVirtualized: run.state !== 'done',
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
     task: taskOfRun(connectionId, run),
     children: run.results.map((item): ListRow => {
@@ -103,7 +103,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
         tooltip: itemMessage === '' ? itemState.explanation : itemMessage,
         contextValue: 'runItem',
         children: [],
-        isOpen: false,
+        isVirtualized: false,
         task,
         open:
           item.deletion_request_id === null
@@ -130,7 +130,7 @@ function journalRow(
     accessibleLabel: `${activityMessages.journal()}, ${description}`,
     tooltip: activityMessages.journalExplanation(),
     contextValue: 'journal',
-    isOpen: false,
+    isVirtualized: false,
     open: null,
     children: entries.map(({ snapshot: { connectionId, clusterNameOf: nameCluster }, entry }): ListRow => {
       const state = journalState(entry);
@@ -155,7 +155,7 @@ function journalRow(
         tooltip: plainText(entry.message ?? state.explanation, 300),
         contextValue: 'entry',
         children: [],
-        isOpen: false,
+        isVirtualized: false,
         task,
         open: openingLog(task),
       };

@@ -43,7 +43,7 @@ export function deletionRows(
   );
   return [
     ...offered.flatMap(identityRows),
-    ...groups.flatMap(({ id, title, isOpen }) => {
+    ...groups.flatMap(({ id, title, isVirtualized: isOpen }) => {
       const rows = shown
         .filter(({ group }) => group === id)
         .map((placed) => requestRow(placed, serverNowMs(placed.snapshot.connectionId)));
@@ -84,11 +84,11 @@ interface Placed {
   readonly group: GroupId;
 }
 
-const groups: readonly { readonly id: GroupId; readonly title: string; readonly isOpen: boolean }[] = [
-  { id: 'mine', title: approvalViewMessages.groupMine(), isOpen: true },
-  { id: 'others', title: approvalViewMessages.groupOthers(), isOpen: true },
-  { id: 'approved', title: approvalViewMessages.groupApproved(), isOpen: true },
-  { id: 'closed', title: approvalViewMessages.groupClosed(), isOpen: false },
+const groups: readonly { readonly id: GroupId; readonly title: string; readonly isVirtualized: boolean }[] = [
+  { id: 'mine', title: approvalViewMessages.groupMine(), isVirtualized: true },
+  { id: 'others', title: approvalViewMessages.groupOthers(), isVirtualized: true },
+  { id: 'approved', title: approvalViewMessages.groupApproved(), isVirtualized: true },
+  { id: 'closed', title: approvalViewMessages.groupClosed(), isVirtualized: false },
 ];
 
 function groupOf(request: DeletionRequest): GroupId {
@@ -143,7 +143,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
       ].join('\n'),
       contextValue: 'identity',
       children: [],
-      isOpen: false,
+      isVirtualized: false,
       open: null,
     });
   }
@@ -190,7 +190,7 @@ function heading(id: GroupId, title: string, isOpen: boolean, children: readonly
     tooltip: title,
     contextValue: 'group',
     children,
-    isOpen,
+    isVirtualized: isOpen,
     open: null,
   };
 }
@@ -239,7 +239,7 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
       .join('\n'),
     contextValue: contextOf(request),
     children: [],
-    isOpen: false,
+    isVirtualized: false,
     open: { command: 'proxbox.deletion.open', argument: address },
     task: taskOfRequest(snapshot.connectionId, request),
   };

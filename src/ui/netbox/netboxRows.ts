@@ -67,7 +67,7 @@ function serverRow(snapshot: NetBoxSnapshot, labels: NetBoxLabels): ListRow {
     tooltip: `${status.explanation}${status.nextStep === null ? '' : ` ${status.nextStep}`}`,
     contextValue: 'netbox+server',
     children: clusters.map((drift) => clusterRow(snapshot, drift, labels)),
-    isOpen: true,
+    isVirtualized: true,
     open: openPage(connectionId),
   };
 }
@@ -222,7 +222,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
             ),
           ]
         : rows,
-    isOpen: false,
+    isVirtualized: false,
     open: openPage(connectionId),
   };
 }
@@ -252,7 +252,7 @@ function leaf(
     tooltip: [label, ...differences.slice(0, 20)].join('\n'),
     contextValue,
     children: [],
-    isOpen: false,
+    isVirtualized: false,
     open: openPage(connectionId),
   };
 }

@@ -24,7 +24,7 @@ export async function connectNodes(
   };
   await workbench.runCommand('Proxbox: Add Connection…');
   await workbench.choose(messagePattern(connectionSetupMessages.kindProxmox));
-  await workbench.answerBox(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
+  await workbench.fillInputBox(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
   // A full token is accepted without Enter.
   const token = workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() });
   await token.locator('input').first().fill(cluster.token, { timeout: waitMs });
@@ -32,6 +32,6 @@ export async function connectNodes(
   await trust(tlsPromptMessages.trustCertificateButton());
   await workbench.choose(messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: name }));
   await trust(tlsPromptMessages.trustAuthorityButton());
-  await workbench.answerBox(messagePattern(connectionSetupMessages.namePrompt), connectionName);
+  await workbench.fillInputBox(messagePattern(connectionSetupMessages.namePrompt), connectionName);
   await workbench.tree('Clusters').waitForRow(row);
 }

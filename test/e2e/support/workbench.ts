@@ -89,7 +89,7 @@ export interface Workbench {
   /** Clicks the first matching row of the open quick pick, after typing `filter` if given. */
   choose(label: RegExp, filter?: string): Promise<void>;
   /** Types into the input box with this prompt and presses Enter. */
-  answerBox(question: RegExp, text: string): Promise<void>;
+  fillInputBox(question: RegExp, text: string): Promise<void>;
   /** Opens a workspace file by name. */
   openFile(name: string): Promise<void>;
   /** Turns on writes for a cluster through the UI. */
@@ -409,7 +409,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           waitMs,
         );
       },
-      async answerBox(question, text) {
+      async fillInputBox(question, text) {
         const box = workbench.quickInput().filter({ hasText: question }).locator('input').first();
         await box.fill(text, { timeout: waitMs });
         await box.press('Enter');
@@ -422,7 +422,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         // There is no cluster prompt if there is only one cluster.
         await question.or(row).first().waitFor({ timeout: waitMs });
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
-        await workbench.answerBox(title, enableWritesPhrase);
+        await workbench.fillInputBox(title, enableWritesPhrase);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async waitForNotification(expected, withinMs = waitMs) {

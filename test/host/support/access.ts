@@ -27,7 +27,7 @@ export async function setConnections(list: unknown): Promise<void> {
 export async function eventually<T>(
   what: string,
   read: () => T | undefined | Promise<T | undefined>,
-  seen: () => unknown = () => '',
+  describeState: () => unknown = () => '',
   deadlineMs = 45_000,
 ): Promise<T> {
   const until = Date.now() + deadlineMs;
@@ -35,7 +35,7 @@ export async function eventually<T>(
     const value = await read();
     if (value !== undefined) return value;
     if (Date.now() > until)
-      throw new Error(`Timed out waiting for ${what}. Last state: ${JSON.stringify(seen())}`);
+      throw new Error(`Timed out waiting for ${what}. Last state: ${JSON.stringify(describeState())}`);
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
 }
@@ -50,7 +50,7 @@ type PromptFunction =
   | 'withProgress';
 
 /** Stubs one of VS Code's prompt functions while `body` runs. The e2e suite tests the real prompts. */
-export async function answering<T>(
+export async function withStubbedPrompt<T>(
   promptFunction: PromptFunction,
   answer: (...args: readonly unknown[]) => unknown,
   body: () => Promise<T>,
@@ -70,7 +70,7 @@ export async function answering<T>(
 }
 
 /** Types a text into every input box that opens while `body` runs, accepts it, and closes the box. */
-export async function typing<T>(text: string, body: () => Promise<T>): Promise<T> {
+export async function withTypedInput<T>(text: string, body: () => Promise<T>): Promise<T> {
   const original = vscode.window.createInputBox;
   const fake = (): vscode.InputBox => {
     const box = original();

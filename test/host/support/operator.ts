@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { answering, typing } from './access.ts';
+import { withStubbedPrompt, withTypedInput } from './access.ts';
 
 /** Runs commands with scripted answers to their prompts. */
 
@@ -21,7 +21,7 @@ export interface Answers {
  *
  * @param argument the row to invoke it on, or an array of selected rows.
  */
-export async function command(
+export async function runCommand(
   name: string,
   argument: unknown,
   { picks = [], buttons = [], typed = '', line }: Answers = {},
@@ -46,15 +46,15 @@ export async function command(
     const [row, all] = Array.isArray(argument) ? [argument[0], argument] : [argument, undefined];
     await vscode.commands.executeCommand(name, row, all);
   };
-  const wrap = (promptFunction: Parameters<typeof answering>[0], answer: Parameters<typeof answering>[1]): void => {
+  const wrap = (promptFunction: Parameters<typeof withStubbedPrompt>[0], answer: Parameters<typeof withStubbedPrompt>[1]): void => {
     const inner = run;
-    run = () => answering(promptFunction, answer, inner);
+    run = () => withStubbedPrompt(promptFunction, answer, inner);
   };
   for (const kind of ['showInformationMessage', 'showWarningMessage', 'showErrorMessage'] as const)
     wrap(kind, recordMessage);
   wrap('showQuickPick', pick);
   wrap('showInputBox', (options) => line ?? (options as vscode.InputBoxOptions).value);
-  await typing(typed, run);
+  await withTypedInput(typed, run);
   assert.deepEqual(left, [], 'every expected quick pick was shown');
   return shownMessages;
 }

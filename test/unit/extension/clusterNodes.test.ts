@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ClusterAddresses, NodeAddress } from '../../../src/contract/model/clusterAddresses.ts';
 import {
-  canVouch,
+  hasCaSignedNodes,
   nodesOfCluster,
   type TrustedNodes,
   trustAuthority,
@@ -32,7 +32,7 @@ describe('cluster node discovery', () => {
 
   it('finds all nodes from a single address', () => {
     assert.deepEqual(
-      found.map(({ node: { name }, address, isTyped }) => [name, address.host, address.port, isTyped]),
+      found.map(({ node: { name }, address, isUserEntered: isTyped }) => [name, address.host, address.port, isTyped]),
       [
         ['pve1', 'pve1.example.net', 8006, true],
         ['pve2', '10.0.0.2', 8006, false],
@@ -74,8 +74,8 @@ describe('cluster node discovery', () => {
   });
 
   it('offers the CA only if it signed at least one node', () => {
-    assert.equal(canVouch(cluster(node('pve1', { signedByCluster: false }))), false);
-    assert.equal(canVouch(cluster(node('pve1', { signedByCluster: false }), node('pve2'))), true);
-    assert.equal(canVouch({ ...cluster(node('pve1')), authority: null }), false);
+    assert.equal(hasCaSignedNodes(cluster(node('pve1', { signedByCluster: false }))), false);
+    assert.equal(hasCaSignedNodes(cluster(node('pve1', { signedByCluster: false }), node('pve2'))), true);
+    assert.equal(hasCaSignedNodes({ ...cluster(node('pve1')), authority: null }), false);
   });
 });

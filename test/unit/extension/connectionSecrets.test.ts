@@ -6,7 +6,7 @@ import type * as vscode from 'vscode';
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import type { KnownSecrets } from '../../../src/extension/logging/knownSecrets.ts';
 import { ConnectionSecrets } from '../../../src/extension/storage/connectionSecrets.ts';
-import { SecretTurns } from '../../../src/extension/storage/secretTurns.ts';
+import { SecretWriteGuard } from '../../../src/extension/storage/secretTurns.ts';
 
 describe('connection secrets in several browser tabs', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-secrets-'));
@@ -30,7 +30,7 @@ describe('connection secrets in several browser tabs', () => {
     return new ConnectionSecrets(
       storage as unknown as vscode.SecretStorage,
       { add: () => undefined } as unknown as KnownSecrets,
-      new SecretTurns(folder),
+      new SecretWriteGuard(folder),
     );
   };
   const key = (apiKey: string) => ({ kind: 'aggregator', apiKey }) as const;
@@ -41,7 +41,7 @@ describe('connection secrets in several browser tabs', () => {
     await second.store('lab', key('two'));
     const expectedError = { message: extensionMessages.secretsChangedElsewhere() };
     await assert.rejects(first.store('edge', key('three')), expectedError);
-    await assert.rejects(first.forget('office'), expectedError);
+    await assert.rejects(first.delete('office'), expectedError);
     const reloaded = openTab();
     await reloaded.store('edge', key('three'));
     for (const id of ['office', 'lab', 'edge']) assert.equal((await openTab().read(id)).state, 'found', id);

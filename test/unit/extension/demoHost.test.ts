@@ -6,7 +6,7 @@ import path from 'node:path';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { childServiceMessages } from '../../../src/extension/childServiceMessages.ts';
-import { demoAddress, makeFolderOf } from '../../../src/extension/demo/demoAddress.ts';
+import { demoAddress, createSocketFolder } from '../../../src/extension/demo/demoAddress.ts';
 import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
 import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';
@@ -74,7 +74,7 @@ describe('DemoHost', () => {
     await open();
     const before = await join();
     assert.equal(before.lastActor, 'mira');
-    before.noteActor?.('tom');
+    before.saveActor?.('tom');
     before.dispose();
     await waitForLingering();
     await clock.advance(lingerMs - 1);
@@ -138,7 +138,7 @@ describe('DemoHost', () => {
   });
 
   it('replaces a host that was killed', async () => {
-    makeFolderOf(address);
+    createSocketFolder(address);
     const listenAndDie =
       "require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))";
     spawnSync(process.execPath, ['-e', listenAndDie, address]);
@@ -148,7 +148,7 @@ describe('DemoHost', () => {
   });
 
   it('does not use a socket folder that other users can access', async () => {
-    makeFolderOf(address);
+    createSocketFolder(address);
     chmodSync(path.dirname(address), 0o755);
     await assert.rejects(
       open(),

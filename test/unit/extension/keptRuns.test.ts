@@ -5,7 +5,7 @@ import path from 'node:path';
 import { DocumentRunStore } from '../../../src/extension/intent/keptRuns.ts';
 import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 
-type Open = Parameters<DocumentRunStore['note']>[0];
+type Open = Parameters<DocumentRunStore['record']>[0];
 type Services = ConstructorParameters<typeof DocumentRunStore>[0];
 
 describe('DocumentRunStore', () => {
@@ -37,28 +37,28 @@ describe('DocumentRunStore', () => {
   };
   const found = async (name: string): Promise<string[]> => {
     const { open, resumed } = document(name);
-    await openWindow().bringBack(open);
+    await openWindow().restore(open);
     return resumed;
   };
 
   it('restores a run in a window that opens right after the run started', async () => {
-    openWindow().note(document('shop.yaml', 'run-1').open);
+    openWindow().record(document('shop.yaml', 'run-1').open);
     assert.deepEqual(await found('shop.yaml'), ['run-1']);
     assert.deepEqual(await found('other.yaml'), []);
   });
 
   it('keeps the runs of other windows, and removes a run when a new plan replaces it', async () => {
     const [first, second] = [openWindow(), openWindow()];
-    first.note(document('a.yaml', 'run-a').open);
-    second.note(document('b.yaml', 'run-b').open);
-    first.note(document('a.yaml').open);
+    first.record(document('a.yaml', 'run-a').open);
+    second.record(document('b.yaml', 'run-b').open);
+    first.record(document('a.yaml').open);
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [['run-a'], ['run-b']]);
-    first.note(document('a.yaml', null, {}).open);
+    first.record(document('a.yaml', null, {}).open);
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [[], ['run-b']]);
   });
 
   it('does not give a new document the run of an earlier one with the same name', async () => {
-    openWindow().note(document('new.yaml', 'run-a').open);
+    openWindow().record(document('new.yaml', 'run-a').open);
     openWindow().forget('file:///new.yaml');
     assert.deepEqual(await found('new.yaml'), []);
   });
@@ -66,15 +66,15 @@ describe('DocumentRunStore', () => {
   it('reports a run as in progress until a window has seen it finish', async () => {
     const window = openWindow();
     const { open } = document('a.yaml', 'run-a');
-    window.note(open);
-    assert.equal(await openWindow().bringBack(open), true);
+    window.record(open);
+    assert.equal(await openWindow().restore(open), true);
     Object.assign(open.session, { follower: { uuid: 'run-a', isOver: true } });
-    window.note(open);
-    assert.equal(await openWindow().bringBack(open), false);
+    window.record(open);
+    assert.equal(await openWindow().restore(open), false);
   });
 
   it('silently ignores a corrupt file', async () => {
-    openWindow().note(document('a.yaml', 'run-a').open);
+    openWindow().record(document('a.yaml', 'run-a').open);
     writeFileSync(path.join(folder, 'new', 'runs.json'), '{"file:///a.yaml"');
     assert.deepEqual(await found('a.yaml'), []);
     assert.deepEqual(warned, []);

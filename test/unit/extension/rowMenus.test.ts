@@ -116,7 +116,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     writable_clusters: ['prod'],
   };
   /** Returns the disabled operations and the menu's reasons, and checks that the tree and the pages agree. */
-  const off = (records: Partial<FleetRecords>, id: string, permissionOverrides: object = {}): string => {
+  const disabledItems = (records: Partial<FleetRecords>, id: string, permissionOverrides: object = {}): string => {
     const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
     const person = { ...me, permissions: [...me.permissions], ...permissionOverrides };
     model.setPermissions('demo', {
@@ -146,7 +146,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     return inTree ?? '';
   };
   const guest = (over: object, cluster: object = {}, permissionOverrides: object = {}) =>
-    off(
+    disabledItems(
       {
         clusters: [buildCluster('prod', cluster)],
         guests: [buildGuest(150, { status: 'running', haManaged: 'notManaged', ...over })],
@@ -171,7 +171,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     assert.match(guest({}, {}, { writes_enabled: false }), /^start .*: intent\.turnOnWrites$/);
     assert.match(guest({}, {}, { permissions: ['manage_ha'] }), /^start .* move_disk: off\.notPermitted$/);
     for (const id of ['node:demo.prod/pve1', 'cluster:demo.prod'])
-      assert.match(off({}, id, { writable_clusters: [] }), /_(node|ha).*: intent\.turnOnWrites$/, id);
+      assert.match(disabledItems({}, id, { writable_clusters: [] }), /_(node|ha).*: intent\.turnOnWrites$/, id);
   });
 
   it('while HA is frozen, if they depend on HA', () => {
@@ -184,7 +184,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     assert.equal(guest({}, { missingPrivileges: ['VM.Migrate'] }), 'migrate: off.notPermitted');
     const clusters = [buildCluster('prod', { missingPrivileges: ['Sys.PowerMgmt'] })];
     assert.match(
-      off({ clusters }, 'node:demo.prod/pve1'),
+      disabledItems({ clusters }, 'node:demo.prod/pve1'),
       /^reboot_node shut_down_node.*: off\.notPermitted$/,
     );
   });
@@ -192,6 +192,6 @@ describe('a row menu disables operations that are currently unavailable', () => 
   it('while the HA resource is in the error state', () => {
     const guests = [buildGuest(150, { status: 'stopped', haManaged: 'managed', haState: 'error' })];
     const resources = [buildResource(150, { state: 'error' })];
-    assert.match(off({ guests, resources }, 'ha:demo.prod/vm:150'), /^start migrate .*: ha\.recover$/);
+    assert.match(disabledItems({ guests, resources }, 'ha:demo.prod/vm:150'), /^start migrate .*: ha\.recover$/);
   });
 });

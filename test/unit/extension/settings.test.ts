@@ -21,8 +21,8 @@ import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptM
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import {
   type ConnectionSetting,
-  freeConnectionId,
-  keepUnusable,
+  unusedConnectionId,
+  preserveInvalidClusters,
   type ProxmoxSetting,
   parseConnectionSettings,
 } from '../../../src/extension/settings/connectionSettings.ts';
@@ -60,7 +60,7 @@ describe('NetBox setting', () => {
         verifySsl,
         sites: { prod: 'berlin', lab: 'paris' },
       });
-      assert.ok(setting !== null && !('fault' in setting));
+      assert.ok(setting !== null && !('validationError' in setting));
       const netbox = toNetBoxInput(setting, 'nbt_a.b', ['prod']);
       assert.deepEqual([netbox.url, netbox.verifyTls, netbox.sites], [url, verifySsl, { prod: 'berlin' }]);
       const clusters = [{ name: 'prod', endpoints: [{ url: 'https://pve1:8006', noCredential: true }] }];
@@ -229,7 +229,7 @@ describe('connection settings', () => {
       problems.map(({ message }) => message.split(':')[0]),
       ['clusters.0', 'clusters.2', 'clusters.3'],
     );
-    const saved = keepUnusable(proxmox(...list), { ...setting, name: 'renamed' }) as { clusters: unknown[] };
+    const saved = preserveInvalidClusters(proxmox(...list), { ...setting, name: 'renamed' }) as { clusters: unknown[] };
     assert.deepEqual(saved.clusters.slice(1), [list[0], list[2], list[3]]);
   });
   it('report the cluster error if no cluster of a connection is valid', () => {
@@ -243,9 +243,9 @@ describe('connection settings', () => {
     assert.deepEqual(parseConnectionSettings(undefined), { connections: [], problems: [] });
   });
   it('derive an unused ID from any name', () => {
-    assert.equal(freeConnectionId('Prod API!', new Set()), 'prod-api');
-    assert.equal(freeConnectionId('Prod API', new Set(['prod-api'])), 'prod-api-2');
-    assert.equal(freeConnectionId('…', new Set()), 'connection');
+    assert.equal(unusedConnectionId('Prod API!', new Set()), 'prod-api');
+    assert.equal(unusedConnectionId('Prod API', new Set(['prod-api'])), 'prod-api-2');
+    assert.equal(unusedConnectionId('…', new Set()), 'connection');
   });
 });
 
@@ -415,12 +415,12 @@ describe('typed addresses', () => {
     it(`parse "${typed}"`, () => assert.deepEqual(parseTypedAddress(typed), expected));
   }
   for (const typed of ['', 'ftp://x', 'https://root:pw@x', 'a b', 'host:99999']) {
-    it(`reject "${typed}" with a message`, () => assert.ok('fault' in parseTypedAddress(typed)));
+    it(`reject "${typed}" with a message`, () => assert.ok('validationError' in parseTypedAddress(typed)));
   }
   it('distinguish an invalid port from an invalid address', () => {
-    const fault = (typed: string) => Reflect.get(parseTypedAddress(typed), 'fault');
-    assert.equal(fault('pve1:99999'), connectionSetupMessages.portOutOfRange());
-    assert.equal(fault('a b'), connectionSetupMessages.addressInvalid());
+    const errorFor = (typed: string) => Reflect.get(parseTypedAddress(typed), 'fault');
+    assert.equal(errorFor('pve1:99999'), connectionSetupMessages.portOutOfRange());
+    assert.equal(errorFor('a b'), connectionSetupMessages.addressInvalid());
   });
   it('match the endpoint in an error', () => {
     assert.equal(isEndpoint({ host: 'PVE1', port: 8006 }, 'pve1:8006'), true);

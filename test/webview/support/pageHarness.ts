@@ -90,7 +90,7 @@ export type ThemeName = keyof typeof themes;
 export interface PageHarness {
   readonly page: Page;
   /** CSP violations, uncaught exceptions and rendering errors. */
-  readonly faults: string[];
+  readonly errors: string[];
   /** Returns the messages that the page has sent. */
   sent(): Promise<unknown[]>;
   /** Sends a message and resolves after the page has rendered it. */
@@ -137,9 +137,9 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const browser: Browser = await launchBrowser();
   const page = await browser.newPage({ viewport: { width, height: 800 } });
-  const faults: string[] = [];
-  page.on('pageerror', (error) => faults.push(error.message));
-  await page.exposeFunction('reportFault', (fault: string) => faults.push(fault));
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  await page.exposeFunction('reportFault', (fault: string) => errors.push(fault));
   await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   await waitUntil(
     'the page to be ready',
@@ -150,7 +150,7 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
   const changes = new PageChanges();
   const harness: PageHarness = {
     page,
-    faults,
+    errors,
     sent: () => page.evaluate('window.sentMessages'),
     // The page's listener was added first, so it has rendered the message one frame after this listener runs.
     post: (message) =>

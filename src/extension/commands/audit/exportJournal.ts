@@ -1,11 +1,11 @@
 import { plainText } from '../../../base/text.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { saveExport } from '../saveExport.ts';
 
 /** Exports a server's whole audit journal, including its hash chain, as JSON or CSV. */
-export async function exportJournal(views: WriteViews): Promise<void> {
+export async function exportJournal(views: ChangeViews): Promise<void> {
   const server = await pickServer(views, editorCommandMessages.selectJournalToExport());
   if (server === undefined) return;
   const name = plainText(server.name, 60);

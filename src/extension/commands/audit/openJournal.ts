@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import { journalUri } from '../../deletion/journalDocument.ts';
-import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../deletion/writeFeature.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickServer } from '../pickServer.ts';
 
 /** Opens the latest entries of a server's audit journal as a read-only document, and reloads it if it is already open. */
-export async function openJournal(write: WriteFeature): Promise<void> {
+export async function openJournal(write: ChangesFeature): Promise<void> {
   const server = await pickServer(await write.load(), editorCommandMessages.selectJournalToOpen());
   if (server === undefined) return;
   const uri = journalUri(server.connectionId);
-  write.renew(uri);
+  write.refreshDocument(uri);
   await vscode.window.showTextDocument(uri, { preview: true });
 }

@@ -1,15 +1,15 @@
 import { plainText } from '../../../base/text.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { showError, showInfo } from '../../messages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Verifies the hash chain of each server's audit journal and shows the results. */
-export async function verifyJournal({ poller, services }: WriteViews): Promise<void> {
-  const offered = poller.snapshots.filter(({ isOffered }) => isOffered === true);
-  if (offered.length === 0) throw new OperatorError(editorCommandMessages.noJournalServer());
-  for (const { connectionId, connectionName } of offered) {
+export async function verifyJournal({ poller, services }: ChangeViews): Promise<void> {
+  const journalServers = poller.snapshots.filter(({ isOffered }) => isOffered === true);
+  if (journalServers.length === 0) throw new UserFacingError(editorCommandMessages.noJournalServer());
+  for (const { connectionId, connectionName } of journalServers) {
     const intent = services.registry.active.get(connectionId)?.intent;
     if (intent === undefined) continue;
     const name = plainText(connectionName, 60);
@@ -29,7 +29,7 @@ export async function verifyJournal({ poller, services }: WriteViews): Promise<v
           }),
         );
     } catch (error) {
-      throw new OperatorError(intentSentence(error, connectionName));
+      throw new UserFacingError(intentSentence(error, connectionName));
     }
   }
 }

@@ -7,7 +7,7 @@ import {
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
 import type { Services } from '../../services.ts';
-import { freeConnectionId } from '../../settings/connectionSettings.ts';
+import { unusedConnectionId } from '../../settings/connectionSettings.ts';
 import { offerToRemoveDemo } from '../demo/removeDemo.ts';
 
 /** The Add Connection command. */
@@ -17,7 +17,7 @@ let unfinished: ConnectionDraft | null = null;
 
 /** Runs the connection wizard and saves the result. The secret is stored before the setting that refers to it. */
 export async function addConnection(services: Services): Promise<void> {
-  services.secrets.check();
+  services.secrets.assertWritable();
   const draft = unfinished ?? emptyDraft();
   const finished = await runConnectionWizard(
     draft,
@@ -25,12 +25,12 @@ export async function addConnection(services: Services): Promise<void> {
     {
       open: services.openOptions,
       storedSecret: async () => ({ state: 'absent' }),
-      noteSecret: (secret) => services.secrets.note(secret),
+      registerSecret: (secret) => services.secrets.registerForRedaction(secret),
     },
   );
-  unfinished = finished ? null : { ...draft, secret: '', isTokenWhole: false };
+  unfinished = finished ? null : { ...draft, secret: '', hasFullToken: false };
   if (!finished) return;
-  const id = freeConnectionId(draft.name, new Set(services.registry.settings.map((setting) => setting.id)));
+  const id = unusedConnectionId(draft.name, new Set(services.registry.settings.map((setting) => setting.id)));
   const secret = draftToSecret(draft);
   if (secret !== null) await services.secrets.store(id, secret);
   const setting = draftToSetting(draft, id);

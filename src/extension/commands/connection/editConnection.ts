@@ -16,19 +16,19 @@ export async function editConnection(services: Services, argument: unknown): Pro
     {
       open: services.openOptions,
       storedSecret: () => services.secrets.read(setting.id),
-      noteSecret: (secret) => services.secrets.note(secret),
+      registerSecret: (secret) => services.secrets.registerForRedaction(secret),
     },
   );
-  if (finished) await services.registry.save(keepRest(setting, draftToSetting(draft, setting.id)));
+  if (finished) await services.registry.save(mergeEditedSetting(setting, draftToSetting(draft, setting.id)));
 }
 
 /** The wizard edits only the first cluster of a connection. Preserves any others that were added in the settings. */
-function keepRest(before: ConnectionSetting, after: ConnectionSetting): ConnectionSetting {
+function mergeEditedSetting(before: ConnectionSetting, after: ConnectionSetting): ConnectionSetting {
   const enabled = before.enabled;
   if (before.kind !== 'proxmox' || after.kind !== 'proxmox') return { ...after, enabled };
   const [first] = after.clusters;
-  const [known, ...rest] = before.clusters;
-  if (first === undefined || known === undefined) return { ...after, enabled };
+  const [original, ...rest] = before.clusters;
+  if (first === undefined || original === undefined) return { ...after, enabled };
   // Keep the cluster key, because IDs and the stored token depend on it.
-  return { ...after, enabled, clusters: [{ ...first, name: known.name }, ...rest] };
+  return { ...after, enabled, clusters: [{ ...first, name: original.name }, ...rest] };
 }

@@ -1,9 +1,9 @@
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
-import { OperatorError, rowIdOf } from '../commandRegistry.ts';
+import { UserFacingError, rowIdOf } from '../commandRegistry.ts';
 
 /** Determines which connection a command applies to. */
 
@@ -25,9 +25,9 @@ export async function pickConnection(
   if (named !== undefined && accepts(named)) return named;
   const candidates = registry.settings.filter(accepts);
   if (candidates.length === 0 && registry.settings.length > 0)
-    throw new OperatorError(connectionSetupMessages.notApplicable());
+    throw new UserFacingError(connectionSetupMessages.notApplicable());
   if (candidates.length <= 1) return candidates[0];
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     candidates.map((setting) => ({ label: setting.name, description: kindLabels[setting.kind], setting })),
     { placeHolder: placeholder },
   );

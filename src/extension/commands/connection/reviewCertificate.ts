@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import type { Certificate } from '../../../contract/model/fleetError.ts';
 import {
-  canVouch,
+  hasCaSignedNodes,
   nodesOfCluster,
   pinned,
   type TrustedNodes,
@@ -10,7 +10,7 @@ import {
 import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
 import { showPickStep } from '../../connections/quickSteps.ts';
-import { everythingVerified, isAllVerified } from '../../connections/tlsChoices.ts';
+import { withFullVerification, isAllVerified } from '../../connections/tlsChoices.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import {
   confirmAuthority,
@@ -20,7 +20,7 @@ import {
 import { showModal, showInfo, withProgressNotification } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { pickConnection } from './pickConnection.ts';
 
 /**
@@ -35,7 +35,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     (candidate) => candidate.kind === 'proxmox' || (candidate.kind === 'aggregator' && candidate.useHttps),
   );
   if (setting === undefined) return;
-  const verified = everythingVerified(setting);
+  const verified = withFullVerification(setting);
   const result = await withProgressNotification(tlsPromptMessages.readingCertificates({ name: setting.name }), () =>
     probeConnection(
       verified,
@@ -53,7 +53,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     return;
   }
   if (result.state !== 'reached')
-    throw new OperatorError(tlsPromptMessages.certificatesUnreachable({ name: setting.name }));
+    throw new UserFacingError(tlsPromptMessages.certificatesUnreachable({ name: setting.name }));
   if (isAllVerified(setting)) {
     await showInfo(tlsPromptMessages.nothingToReview({ name: setting.name }));
     return;
@@ -115,8 +115,8 @@ async function offerAuthority(
   { certificate }: RejectedCertificate,
   { key, name, endpoints, addresses }: ProbedCluster,
 ): Promise<ConnectionSetting | null | 'certificate'> {
-  const meant = setting.clusters.find((cluster) => cluster.name === key);
-  if (meant === undefined || addresses?.authority == null || !canVouch(addresses)) return 'certificate';
+  const target = setting.clusters.find((cluster) => cluster.name === key);
+  if (target === undefined || addresses?.authority == null || !hasCaSignedNodes(addresses)) return 'certificate';
   const isSigned = addresses.nodes.some(
     (node) => node.signedByCluster === true && node.fingerprint256 === certificate.fingerprint256,
   );
@@ -140,13 +140,13 @@ async function offerAuthority(
   if (typeof answer !== 'object') return null;
   if (answer.value === 'certificate') return 'certificate';
   if (!(await confirmAuthority(addresses.authority, name))) return null;
-  const trusted: TrustedNodes = { nodes: meant.endpoints, ca: meant.ca };
-  const known = nodesOfCluster(meant.endpoints, endpoints, addresses).filter(({ isTyped }) => isTyped);
+  const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
+  const known = nodesOfCluster(target.endpoints, endpoints, addresses).filter(({ isUserEntered: isTyped }) => isTyped);
   trustAuthority(trusted, known, addresses.authority.pem);
   return {
     ...setting,
     clusters: setting.clusters.map((cluster) =>
-      cluster === meant ? { ...cluster, endpoints: trusted.nodes, ca: trusted.ca } : cluster,
+      cluster === target ? { ...cluster, endpoints: trusted.nodes, ca: trusted.ca } : cluster,
     ),
   };
 }

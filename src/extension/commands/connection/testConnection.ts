@@ -49,7 +49,7 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
     return [`${who}: ${what}`, why, next].filter((part) => part !== null && part !== '').join(' ');
   };
   if (result.state === 'failed') return [explain(result.error)];
-  const good = result.clusters
+  const reached = result.clusters
     .filter((cluster) => cluster.error === null)
     .map((cluster) =>
       connectionSetupMessages.clusterWithNodes({
@@ -57,12 +57,12 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
         count: cluster.nodeCount,
       }),
     );
-  const bad = result.clusters.flatMap((cluster) =>
+  const failures = result.clusters.flatMap((cluster) =>
     cluster.error === null ? [] : [explain(cluster.error, cluster.name)],
   );
   return [
     connectionSetupMessages.testSucceeded({ name: setting.name }),
-    ...(good.length > 0 ? [connectionSetupMessages.foundClusters({ clusters: good.join(', ') })] : []),
-    ...bad,
+    ...(reached.length > 0 ? [connectionSetupMessages.foundClusters({ clusters: reached.join(', ') })] : []),
+    ...failures,
   ];
 }

@@ -8,7 +8,7 @@ import { pickConnection } from './pickConnection.ts';
 
 /** Prompts for a new API key or token and stores it. The connection then reconnects automatically. */
 export async function updateKey(services: Services, argument: unknown): Promise<void> {
-  services.secrets.check();
+  services.secrets.assertWritable();
   const setting = await pickConnection(
     services.registry,
     argument,
@@ -21,7 +21,7 @@ export async function updateKey(services: Services, argument: unknown): Promise<
 }
 
 async function updateAggregatorKey(services: Services, setting: AggregatorSetting): Promise<void> {
-  const answer = await showInputStep(alone(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
+  const answer = await showInputStep(singleStep(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
     prompt: connectionSetupMessages.keyPrompt(),
     password: true,
     check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
@@ -50,16 +50,16 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
 async function promptForToken(title: string, knownId: string | null): Promise<PveToken | null> {
   let id = knownId;
   if (id === null) {
-    const answer = await promptForTokenId(alone(title), '');
+    const answer = await promptForTokenId(singleStep(title), '');
     if (typeof answer !== 'object') return null;
     if (typeof answer.value !== 'string') return answer.value;
     id = answer.value;
   }
-  const answer = await promptForTokenSecret(alone(title), id);
+  const answer = await promptForTokenSecret(singleStep(title), id);
   return typeof answer === 'object' ? answer.value : null;
 }
 
 /** Returns the position of a prompt that is not part of a wizard. */
-function alone(title: string): StepPosition {
+function singleStep(title: string): StepPosition {
   return { title, step: 1, totalSteps: 1, isBack: false };
 }

@@ -5,38 +5,38 @@ import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { promptForText, showInfo } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
-import type { ConsolePages } from '../../webviews/consolePages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import type { PageManager } from '../../webviews/consolePages.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
 /** Prompts for a snapshot and a reason, then creates an approval request to roll the guest back. */
-export async function requestRollback(views: WriteViews, pages: ConsolePages, guestId: string): Promise<void> {
+export async function requestRollback(views: ChangeViews, pages: PageManager, guestId: string): Promise<void> {
   const { model, registry } = views.services;
   const guest = model.guest(guestId);
   const active = registry.active.get(parseFleetId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
-    throw new OperatorError(extensionMessages.guestConnectionDisabled());
+    throw new UserFacingError(extensionMessages.guestConnectionDisabled());
   const { intent, setting, connection } = active;
   const { cluster, vmid, node, kind } = guest;
   const label = approvalCommandMessages.guestOnCluster({ guest: changeLabel(guest), cluster });
   const me = await intent.me().catch((error: unknown) => {
-    throw new OperatorError(intentSentence(error, setting.name));
+    throw new UserFacingError(intentSentence(error, setting.name));
   });
   if (!me.guarded_actions.includes('rollback'))
-    throw new OperatorError(approvalCommandMessages.rollbackUnsupported({ name: setting.name }));
+    throw new UserFacingError(approvalCommandMessages.rollbackUnsupported({ name: setting.name }));
   const { snapshots, snapshotsError, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
   if (snapshots === null || node === null || kind === 'unknown')
-    throw new OperatorError(
+    throw new UserFacingError(
       snapshotsError === null
         ? approvalCommandMessages.snapshotsNotReported({ guest: label })
         : formatFleetError(snapshotsError, { connectionName: setting.name }),
     );
-  if (snapshots.length === 0) throw new OperatorError(approvalCommandMessages.noSnapshots({ guest: label }));
-  const chosen = await chooseOne(snapshotChoices(snapshots, serverTimeMs), {
+  if (snapshots.length === 0) throw new UserFacingError(approvalCommandMessages.noSnapshots({ guest: label }));
+  const chosen = await showQuickPick(snapshotChoices(snapshots, serverTimeMs), {
     placeHolder: approvalCommandMessages.selectSnapshot({ guest: label }),
   });
   if (chosen === undefined) return;
@@ -61,6 +61,6 @@ export async function requestRollback(views: WriteViews, pages: ConsolePages, gu
     void showInfo(approvalCommandMessages.rollbackRequested({ guest: guestLabel(request) }));
     await pages.open('proxbox.deletion', aboutDeletion({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {
-    throw new OperatorError(intentSentence(error, setting.name));
+    throw new UserFacingError(intentSentence(error, setting.name));
   }
 }

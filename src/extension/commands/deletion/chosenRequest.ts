@@ -6,10 +6,10 @@ import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.t
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError, rowIdOf } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError, rowIdOf } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
 /** Selects the approval request that a command applies to, and sends decisions to its aggregator. */
@@ -34,21 +34,21 @@ const noCandidateMessages = {
 };
 
 /** The current state of the selected request. Its cluster has the display name, not the key. */
-export interface Chosen {
+export interface SelectedRequest {
   readonly address: DeletionAddress;
   readonly request: DeletionRequest;
 }
 
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
-export async function readChosen(views: WriteViews, address: DeletionAddress, decision: Decision): Promise<Chosen> {
-  const read = await callRequestServer(views, address, (intent) => intent.deletionRequest(address.requestId));
-  const request = asShown(views.services.model, address.connectionId, read);
-  const allowance = allowanceOf(request, decision);
-  if (allowance?.allowed !== true)
-    throw new OperatorError(
+export async function fetchPermittedRequest(views: ChangeViews, address: DeletionAddress, decision: Decision): Promise<SelectedRequest> {
+  const response = await callRequestServer(views, address, (intent) => intent.deletionRequest(address.requestId));
+  const request = asShown(views.services.model, address.connectionId, response);
+  const permission = allowanceOf(request, decision);
+  if (permission?.allowed !== true)
+    throw new UserFacingError(
       notPermittedMessages[decision]({
         guest: guestLabel(request),
-        reason: allowance?.message ?? approvalCommandMessages.permissionUnknown(),
+        reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
       }),
     );
   return { address, request };
@@ -56,23 +56,23 @@ export async function readChosen(views: WriteViews, address: DeletionAddress, de
 
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
 export async function callRequestServer<T>(
-  { services }: WriteViews,
+  { services }: ChangeViews,
   { connectionId }: DeletionAddress,
-  question: (intent: IntentClient) => Promise<T>,
+  call: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   const active = services.registry.active.get(connectionId);
-  if (active === undefined) throw new OperatorError(extensionMessages.requestConnectionDisabled());
+  if (active === undefined) throw new UserFacingError(extensionMessages.requestConnectionDisabled());
   try {
-    return await question(active.intent);
+    return await call(active.intent);
   } catch (error) {
-    throw new OperatorError(intentSentence(error, active.setting.name));
+    throw new UserFacingError(intentSentence(error, active.setting.name));
   }
 }
 
 /** Sends a decision, then refreshes the views whether or not it succeeded. */
-export async function send(
-  views: WriteViews,
-  { address }: Chosen,
+export async function sendDecision(
+  views: ChangeViews,
+  { address }: SelectedRequest,
   decide: (intent: IntentClient) => Promise<unknown>,
 ): Promise<void> {
   try {
@@ -84,7 +84,7 @@ export async function send(
 
 /** Returns the request that a command was invoked on, or prompts for one that allows the decision. */
 export async function chooseAddress(
-  views: WriteViews,
+  views: ChangeViews,
   argument: unknown,
   decision: Decision | null,
 ): Promise<DeletionAddress | undefined> {
@@ -100,10 +100,10 @@ export async function chooseAddress(
       })),
   );
   if (items.length === 0)
-    throw new OperatorError(
+    throw new UserFacingError(
       decision === null ? approvalCommandMessages.noRequests() : noCandidateMessages[decision](),
     );
-  return (await chooseOne(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
+  return (await showQuickPick(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
 }
 
 /** Pages pass an address, view menus pass a row, and notifications pass a row ID. */

@@ -13,70 +13,70 @@ import { endSentence } from '../../../ui/changes/deletionStates.ts';
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
-import type { ConsolePages } from '../../webviews/consolePages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import type { PageManager } from '../../webviews/consolePages.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
-import { callRequestServer, type Chosen, chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
+import { callRequestServer, type SelectedRequest, chooseAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './chosenRequest.ts';
 
 /** Commands that open, compare, approve and execute approval requests. */
 
 /** Opens the page of a request. */
-export async function openDeletion(views: WriteViews, pages: ConsolePages, argument: unknown): Promise<void> {
+export async function openDeletion(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
   const address = await chooseAddress(views, argument, null);
   if (address !== undefined) await pages.open('proxbox.deletion', aboutDeletion(address));
 }
 
 /** Opens a diff between the guest at the time of the request and the guest now. */
-export async function compareDeletion(views: WriteViews, argument: unknown): Promise<void> {
+export async function compareDeletion(views: ChangeViews, argument: unknown): Promise<void> {
   const address = await chooseAddress(views, argument, null);
   if (address !== undefined) await views.comparisons.open(address);
 }
 
 /** Approves another user's request after the VMID is typed as confirmation. */
-export async function approveDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await choose(views, argument, all, 'approve');
+export async function approveDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, all, 'approve');
   if (chosen === undefined) return;
-  if (!(await confirmed(approveConfirmation(chosen.request, serverNowOf(views, chosen.address))))) return;
-  await send(views, chosen, (intent) => intent.approveDeletion(chosen.request.id, targetOf(chosen.request)));
+  if (!(await requestConfirmation(approveConfirmation(chosen.request, serverNowOf(views, chosen.address))))) return;
+  await sendDecision(views, chosen, (intent) => intent.approveDeletion(chosen.request.id, targetOf(chosen.request)));
   void showInfo(actionMessagesOf(chosen.request).approvedNotification({ guest: guestLabel(chosen.request) }));
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
-export async function executeDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
-  const chosen = await choose(views, argument, all, 'execute');
+export async function executeDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
+  const chosen = await selectVerifiedRequest(views, argument, all, 'execute');
   if (
     chosen === undefined ||
-    !(await confirmed(executeConfirmation(chosen.request, serverNowOf(views, chosen.address))))
+    !(await requestConfirmation(executeConfirmation(chosen.request, serverNowOf(views, chosen.address))))
   )
     return;
   const { request, address } = chosen;
-  await send(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
-  const seen = watchEnd(views, address);
+  await sendDecision(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
+  const execution = watchExecution(views, address);
   const watched = await watchWithProgress(actionMessagesOf(request).progress({ guest: guestLabel(request) }), {
-    who: guestLabel(request),
-    ended: seen.ended,
+    label: guestLabel(request),
+    ended: execution.ended,
     task: () => {
       const now = views.poller.request(address.connectionId, address.requestId);
       return now === undefined ? null : taskOfRequest(address.connectionId, now);
     },
     progress: {
-      read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', share: 0 }),
+      read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', percent: 0 }),
       onDidChange: views.poller.onDidChange,
     },
   });
-  seen.dispose();
+  execution.dispose();
   // The result is still unknown. The view and the page continue to show the request.
   if (watched === 'stopped') return;
   const last = views.poller.request(address.connectionId, address.requestId);
-  const isOn = views.services.registry.active.has(address.connectionId);
-  if (isOn && last?.state === 'approved') {
-    const why = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
-    void showWarning(approvalCommandMessages.notExecuted({ guest: guestLabel(request), reason: why }));
+  const isConnected = views.services.registry.active.has(address.connectionId);
+  if (isConnected && last?.state === 'approved') {
+    const reason = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
+    void showWarning(approvalCommandMessages.notExecuted({ guest: guestLabel(request), reason }));
     return;
   }
   if (last === undefined || last.state === 'executing' || last.state === 'approved') {
@@ -84,8 +84,8 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
     return;
   }
   const task = taskOfRequest(address.connectionId, last);
-  const isGood = last.state === 'succeeded';
-  const show = !isGood ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
+  const hasSucceeded = last.state === 'succeeded';
+  const show = !hasSucceeded ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
   // Not awaited: the notification can stay open long after the command has finished.
   void show(
     endSentence(asShown(views.services.model, address.connectionId, last)),
@@ -96,39 +96,39 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
 }
 
 /** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
-function watchEnd(
-  views: WriteViews,
+function watchExecution(
+  views: ChangeViews,
   { connectionId, requestId }: DeletionAddress,
 ): Disposable & { readonly ended: Promise<void> } {
-  const owned = new DisposableStore();
-  let hasBegun = false;
+  const disposables = new DisposableStore();
+  let hasStarted = false;
   const ended = new Promise<void>((resolve) => {
     const check = (): void => {
-      const isOn = views.services.registry.active.has(connectionId);
+      const isConnected = views.services.registry.active.has(connectionId);
       const { state, executed_at: executedAtS } = views.poller.request(connectionId, requestId) ?? {};
-      hasBegun ||= state === 'executing';
+      hasStarted ||= state === 'executing';
       // After a restart, the aggregator resumes an execution that was requested earlier.
-      const isExecutionPending = state === 'approved' && (!hasBegun || executedAtS !== null);
-      if (isOn && (state === 'executing' || isExecutionPending)) return;
-      owned.dispose();
+      const isExecutionPending = state === 'approved' && (!hasStarted || executedAtS !== null);
+      if (isConnected && (state === 'executing' || isExecutionPending)) return;
+      disposables.dispose();
       resolve();
     };
-    owned.add(views.poller.watch());
-    owned.add(views.poller.onDidChange(check));
+    disposables.add(views.poller.watch());
+    disposables.add(views.poller.onDidChange(check));
     check();
   });
-  return { ended, dispose: () => owned.dispose() };
+  return { ended, dispose: () => disposables.dispose() };
 }
 
 /** Returns the current time on the clock of the request's aggregator. */
-function serverNowOf(views: WriteViews, { connectionId }: DeletionAddress): number {
+function serverNowOf(views: ChangeViews, { connectionId }: DeletionAddress): number {
   return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
 }
 
 /** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
 function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): DeletionTarget {
   if (node === null || kind === 'unknown' || action === 'unknown')
-    throw new OperatorError(approvalCommandMessages.targetUnknown());
+    throw new UserFacingError(approvalCommandMessages.targetUnknown());
   // Older aggregators support only deletions and reject unknown fields.
   return action === 'destroy'
     ? { vmid, node, kind }
@@ -139,24 +139,24 @@ function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): Dele
  * Selects the request to approve or execute, and checks it against the live guest. A multiple selection is rejected,
  * because each request must be reviewed and confirmed individually.
  */
-async function choose(
-  views: WriteViews,
+async function selectVerifiedRequest(
+  views: ChangeViews,
   argument: unknown,
   all: unknown,
   decision: 'approve' | 'execute',
-): Promise<Chosen | undefined> {
+): Promise<SelectedRequest | undefined> {
   if (selectedAddresses(all).length > 1)
-    throw new OperatorError(
+    throw new UserFacingError(
       decision === 'approve'
         ? approvalCommandMessages.approveOneAtATime()
         : approvalCommandMessages.executeOneAtATime(),
     );
   const address = await chooseAddress(views, argument, decision);
   if (address === undefined) return undefined;
-  const chosen = await readChosen(views, address, decision);
+  const chosen = await fetchPermittedRequest(views, address, decision);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callRequestServer(views, address, (intent) => intent.compareDeletion(address.requestId));
   const blocker = approvalBlocker(chosen.request, comparison);
-  if (blocker !== null) throw new OperatorError(blocker);
+  if (blocker !== null) throw new UserFacingError(blocker);
   return chosen;
 }

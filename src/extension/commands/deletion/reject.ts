@@ -1,18 +1,18 @@
 import { rejectionQuestion, rejectionReport } from '../../../ui/approvals/rejection.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { promptForText, showInfo } from '../../messages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
-import { chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
+import { chooseAddress, fetchPermittedRequest, selectedAddresses, sendDecision } from './chosenRequest.ts';
 
 /** Rejects the selected approval requests with a reason that their requesters can see. */
-export async function rejectDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
+export async function rejectDeletion(views: ChangeViews, argument: unknown, all: unknown): Promise<void> {
   const selected = selectedAddresses(all);
-  const one = selected.length > 1 ? null : await chooseAddress(views, argument, 'reject');
-  if (one === undefined) return;
-  const addresses = one === null ? selected : [one];
+  const single = selected.length > 1 ? null : await chooseAddress(views, argument, 'reject');
+  if (single === undefined) return;
+  const addresses = single === null ? selected : [single];
   // Check all permissions before prompting, because the reason applies to the whole selection.
-  const chosen = await Promise.all(addresses.map((address) => readChosen(views, address, 'reject')));
+  const chosen = await Promise.all(addresses.map((address) => fetchPermittedRequest(views, address, 'reject')));
   const reason = await promptForText({
     ...rejectionQuestion(chosen.map(({ request }) => request)),
     validateInput: (text) =>
@@ -24,12 +24,12 @@ export async function rejectDeletion(views: WriteViews, argument: unknown, all: 
   const failures: string[] = [];
   for (const each of chosen)
     try {
-      await send(views, each, (intent) => intent.rejectDeletion(each.request.id, reason.trim()));
+      await sendDecision(views, each, (intent) => intent.rejectDeletion(each.request.id, reason.trim()));
     } catch (error) {
-      if (!(error instanceof OperatorError)) throw error;
+      if (!(error instanceof UserFacingError)) throw error;
       failures.push(error.message);
     }
   const report = rejectionReport(chosen.length, failures);
-  if (failures.length > 0) throw new OperatorError(report);
+  if (failures.length > 0) throw new UserFacingError(report);
   if (chosen.length > 1) void showInfo(report);
 }

@@ -1,9 +1,9 @@
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
-import { commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
+import { postToSimulator, demoConnectionId } from './simulatorAdmin.ts';
 
 /** The Change Simulated Cluster command. */
 
@@ -62,7 +62,7 @@ export async function changeCluster(services: Services): Promise<void> {
   const byCluster = new Map<string, string[]>();
   for (const { cluster, name } of nodes.values())
     byCluster.set(cluster, [...(byCluster.get(cluster) ?? []), name]);
-  if (byCluster.size === 0) throw new OperatorError(demoCommandMessages.notLoaded());
+  if (byCluster.size === 0) throw new UserFacingError(demoCommandMessages.notLoaded());
   const cluster = await pickDemoCluster(
     services,
     connectionId,
@@ -70,10 +70,10 @@ export async function changeCluster(services: Services): Promise<void> {
     demoCommandMessages.selectCluster(),
   );
   if (cluster === undefined) return;
-  const change = await chooseOne([...changes], {
+  const change = await showQuickPick([...changes], {
     title: demoCommandMessages.clusterTitle({ cluster: demoClusterName(services, connectionId, cluster) }),
     placeHolder: demoCommandMessages.selectEvent(),
   });
   for (const [path, body] of change?.steps((byCluster.get(cluster) ?? []).sort()) ?? [])
-    await commandSimulator(services, connectionId, `/clusters/${encodeURIComponent(cluster)}/${path}`, body);
+    await postToSimulator(services, connectionId, `/clusters/${encodeURIComponent(cluster)}/${path}`, body);
 }

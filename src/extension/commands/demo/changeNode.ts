@@ -1,8 +1,8 @@
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
-import { commandSimulator } from './simulatorAdmin.ts';
+import { postToSimulator } from './simulatorAdmin.ts';
 
 /** The Change Simulated Node command. */
 
@@ -62,10 +62,10 @@ const changes: readonly Change[] = [
 export async function changeNode(services: Services, argument: unknown): Promise<void> {
   const node = await pickDemoNode(services, argument, demoCommandMessages.selectNode(), () => true);
   if (node === undefined) return;
-  const change = await chooseOne([...changes], {
+  const change = await showQuickPick([...changes], {
     title: demoCommandMessages.nodeTitle({ node: node.name, cluster: node.clusterName }),
     placeHolder: demoCommandMessages.selectEvent(),
   });
   if (change !== undefined)
-    await commandSimulator(services, node.connectionId, nodePath(node, change.action), change.body);
+    await postToSimulator(services, node.connectionId, nodePath(node, change.action), change.body);
 }

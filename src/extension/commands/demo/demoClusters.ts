@@ -1,5 +1,5 @@
 import { clusterNameByKey } from '../../../domain/fleet/clusterNames.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 
 /** Helpers to name and select the demo's simulated clusters. */
@@ -17,5 +17,5 @@ export async function pickDemoCluster(
   placeHolder: string,
 ): Promise<string | undefined> {
   const items = keys.map((key) => ({ label: demoClusterName(services, connectionId, key), key }));
-  return (await chooseOne(items, { placeHolder }))?.key;
+  return (await showQuickPick(items, { placeHolder }))?.key;
 }

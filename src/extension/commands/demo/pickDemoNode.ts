@@ -1,7 +1,7 @@
 import { compareNatural } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';
 import { demoClusterName } from './demoClusters.ts';
@@ -22,12 +22,12 @@ export async function pickDemoNode(
   services: Services,
   argument: unknown,
   placeHolder: string,
-  fits: (node: ClusterNode) => boolean,
+  predicate: (node: ClusterNode) => boolean,
 ): Promise<DemoNode | undefined> {
   const nodes = [...services.registry.active.values()]
     .filter(({ setting }) => setting.kind === 'demo')
     .flatMap(({ setting, connection }) =>
-      [...connection.store.list('nodes').values()].filter(fits).map((node) => ({
+      [...connection.store.list('nodes').values()].filter(predicate).map((node) => ({
         connectionId: setting.id,
         cluster: node.cluster,
         clusterName: demoClusterName(services, setting.id, node.cluster),
@@ -37,7 +37,7 @@ export async function pickDemoNode(
     .sort((a, b) => compareNatural(`${a.cluster}/${a.name}`, `${b.cluster}/${b.name}`));
   const named = nodeOfRow(rowIdOf(argument), nodes);
   if (named !== undefined) return named;
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     nodes.map((node) => ({ label: node.name, description: node.clusterName, node })),
     { placeHolder, matchOnDescription: true },
   );

@@ -2,7 +2,7 @@ import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
-import { commandSimulator } from './simulatorAdmin.ts';
+import { postToSimulator } from './simulatorAdmin.ts';
 
 /** Powers a simulated node off or on, to demonstrate a node failure. */
 export async function powerNode(services: Services, argument: unknown, on: boolean): Promise<void> {
@@ -11,7 +11,7 @@ export async function powerNode(services: Services, argument: unknown, on: boole
     : demoCommandMessages.selectNodeToPowerOff();
   const node = await pickDemoNode(services, argument, question, ({ online }) => (online === false) === on);
   if (node === undefined) return;
-  await commandSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
+  await postToSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
   // The tree shows no change while the node boots.
   if (on) void showInfo(demoCommandMessages.booting({ node: node.name }));
 }

@@ -2,12 +2,12 @@ import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import { withProgressNotification } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
-import { querySimulator, commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
+import { querySimulator, postToSimulator, demoConnectionId } from './simulatorAdmin.ts';
 
 /** The Run Scenario command of the demo. */
 
@@ -33,7 +33,7 @@ export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
   const read = async (): Promise<ScenarioStatus> => {
     const parsed = scenarioStatusSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
-    if (!parsed.success) throw new OperatorError(demoCommandMessages.unexpectedResponse());
+    if (!parsed.success) throw new UserFacingError(demoCommandMessages.unexpectedResponse());
     return parsed.data;
   };
   const { scenarios, playing } = await read();
@@ -41,7 +41,7 @@ export async function runScenario(services: Services): Promise<void> {
     await watch(services, connectionId, playing, read);
     return;
   }
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     scenarios
       .filter(({ clusters }) => clusters.length > 0)
       .map((scenario) => ({ label: scenario.title, detail: scenario.description, scenario })),
@@ -54,9 +54,9 @@ export async function runScenario(services: Services): Promise<void> {
       ? clusters[0]
       : await pickDemoCluster(services, connectionId, clusters, demoCommandMessages.selectCluster());
   if (cluster === undefined) return;
-  await commandSimulator(services, connectionId, '/scenario', { id, cluster });
-  const begun = (await read()).playing;
-  if (begun !== null) await watch(services, connectionId, begun, read);
+  await postToSimulator(services, connectionId, '/scenario', { id, cluster });
+  const started = (await read()).playing;
+  if (started !== null) await watch(services, connectionId, started, read);
 }
 
 /** Shows the narration until the scenario ends. Canceling stops the scenario and reverts its changes. */
@@ -76,7 +76,7 @@ async function watch(
         if (narration !== undefined) report(plainText(narration, 200));
         await waitForNextPoll(cancelled);
         if (cancelled.isCancellationRequested) {
-          await commandSimulator(services, connectionId, '/scenario/stop', {});
+          await postToSimulator(services, connectionId, '/scenario/stop', {});
           return;
         }
         current = (await read()).playing;

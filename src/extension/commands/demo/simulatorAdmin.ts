@@ -1,17 +1,17 @@
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
 /** Client for the admin API of the demo's simulator. */
 
-const callDeadlineMs = 5_000;
+const requestTimeoutMs = 5_000;
 
 const errorBodySchema = z.object({ error: z.string() });
 
 /** Sends a command to the simulator. */
-export async function commandSimulator(
+export async function postToSimulator(
   services: Services,
   connectionId: string,
   path: string,
@@ -44,19 +44,19 @@ async function callSimulator(
     method,
     headers: { authorization: `Bearer ${admin.token}`, 'content-type': 'application/json' },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(callDeadlineMs),
+    signal: AbortSignal.timeout(requestTimeoutMs),
     redirect: 'error',
   });
   const responseBody: unknown = await reply.json().catch(() => null);
   if (reply.ok) return responseBody;
   const errorBody = errorBodySchema.safeParse(responseBody);
-  throw new OperatorError(
+  throw new UserFacingError(
     errorBody.success
       ? demoCommandMessages.rejected({ reason: plainText(errorBody.data.error, 200) })
       : demoCommandMessages.rejectedWithStatus({ status: reply.status }),
   );
 }
 
-function notRunning(): OperatorError {
-  return new OperatorError(demoCommandMessages.notRunning());
+function notRunning(): UserFacingError {
+  return new UserFacingError(demoCommandMessages.notRunning());
 }

@@ -1,19 +1,19 @@
 import { plainText } from '../../../base/text.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { showInfo } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
 /** Switches the current user of the demo. The users' keys are generated at startup and exist only in memory. */
-export async function switchIdentity(services: Services, views: WriteViews): Promise<void> {
+export async function switchIdentity(services: Services, views: ChangeViews): Promise<void> {
   const demo = [...services.registry.active.values()].find(({ setting }) => setting.kind === 'demo');
   const identities = (await demo?.identities()) ?? null;
   if (demo === undefined || identities === null)
-    throw new OperatorError(demoCommandMessages.identitiesUnavailable());
-  const chosen = await chooseOne(
+    throw new UserFacingError(demoCommandMessages.identitiesUnavailable());
+  const chosen = await showQuickPick(
     identities.actors.map((actor) => ({
       label: actor,
       description: actor === identities.current ? extensionMessages.current() : '',

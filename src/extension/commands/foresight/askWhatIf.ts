@@ -1,9 +1,9 @@
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { predictionPageKey } from '../../../ui/prediction/foresightPage.ts';
-import { chooseSome } from '../../pick.ts';
+import { showMultiQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import type { ConsolePages } from '../../webviews/consolePages.ts';
-import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import type { PageManager } from '../../webviews/consolePages.ts';
+import { UserFacingError, rowIdsOf } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
@@ -11,14 +11,14 @@ import { pickBySearch } from '../searchPick.ts';
 /** Opens the What If page for a failure of the selected nodes. Prompts for nodes if none are selected. */
 export async function openWhatIf(
   { model }: Services,
-  pages: ConsolePages,
+  pages: PageManager,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
-  const called = knownRecordId(model, argument);
-  const rows = [...rowIdsOf(argument, all), ...(called === null ? [] : [called])];
+  const invokedOn = knownRecordId(model, argument);
+  const rows = [...rowIdsOf(argument, all), ...(invokedOn === null ? [] : [invokedOn])];
   const ids = new Set(
-    rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(model, called),
+    rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(model, invokedOn),
   );
   const [first] = [...ids].filter((id) => model.node(id) !== undefined);
   const clusterId = first === undefined ? undefined : model.clusterIdOf(first);
@@ -30,8 +30,8 @@ export async function openWhatIf(
 }
 
 /** Prompts for several nodes of the given cluster or, without a cluster, for one node of any cluster. */
-async function pickNodes(model: FleetModel, called: string | null): Promise<readonly string[]> {
-  const clusterId = called === null ? undefined : model.clusterIdOf(called);
+async function pickNodes(model: FleetModel, invokedOn: string | null): Promise<readonly string[]> {
+  const clusterId = invokedOn === null ? undefined : model.clusterIdOf(invokedOn);
   if (clusterId === undefined) {
     const question = editorCommandMessages.selectFailingNode();
     const hit = await pickBySearch(model, 'is:node', question);
@@ -39,10 +39,10 @@ async function pickNodes(model: FleetModel, called: string | null): Promise<read
   }
   const nodes = [...model.index(clusterId).ids.node];
   if (nodes.length === 0)
-    throw new OperatorError(
+    throw new UserFacingError(
       editorCommandMessages.nodesNotLoaded({ cluster: model.cluster(clusterId)?.name ?? clusterId }),
     );
-  const chosen = await chooseSome(
+  const chosen = await showMultiQuickPick(
     nodes.map((id) => ({ id, label: model.node(id)?.name ?? id })),
     { placeHolder: editorCommandMessages.selectFailingNodes() },
   );

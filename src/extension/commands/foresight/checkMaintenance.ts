@@ -1,6 +1,6 @@
 import { predictionPageKey } from '../../../ui/prediction/foresightPage.ts';
 import type { Services } from '../../services.ts';
-import type { ConsolePages } from '../../webviews/consolePages.ts';
+import type { PageManager } from '../../webviews/consolePages.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
@@ -8,14 +8,14 @@ import { pickBySearch } from '../searchPick.ts';
 /** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */
 export async function checkMaintenance(
   { model }: Services,
-  pages: ConsolePages,
+  pages: PageManager,
   argument: unknown,
 ): Promise<void> {
-  const called = knownRecordId(model, argument) ?? '';
+  const invokedOn = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(called) === undefined
+    model.node(invokedOn) === undefined
       ? (await pickBySearch(model, 'is:node', editorCommandMessages.selectMaintenanceNode()))?.id
-      : called;
+      : invokedOn;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return;

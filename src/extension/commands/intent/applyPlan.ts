@@ -10,11 +10,11 @@ import type { RunFollower } from '../../../ui/plans/runFollower.ts';
 import { runSentence } from '../../../ui/plans/runSection.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { OpenIntent } from '../../intent/openIntent.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import type { IntentDocument } from '../../intent/openIntent.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
-import { protectionOf } from '../../settings/protectionSetting.ts';
+import { getProtection } from '../../settings/protectionSetting.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
 
@@ -33,11 +33,11 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   const question = applyConfirmation(
     plan,
     cluster.record.name,
-    protectionOf(cluster.id),
+    getProtection(cluster.id),
     session.validForMs(),
     session.subjectName() ?? undefined,
   );
-  if (!(await confirmed(question))) return;
+  if (!(await requestConfirmation(question))) return;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
     throw new NotDone(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
@@ -69,14 +69,14 @@ export async function cancelRest(workbench: IntentWorkbench, argument: unknown):
 
 async function showRunProgress(
   workbench: IntentWorkbench,
-  open: OpenIntent,
+  open: IntentDocument,
   follower: RunFollower,
 ): Promise<void> {
   const connectionId = open.session.subject()?.connection.id;
   const watched = await watchWithProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
-      who: documentLabel(open),
+      label: documentLabel(open),
       ended: follower.ended(),
       task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
       progress: {
@@ -118,13 +118,13 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
 }
 
 /** Shows the result in a notification, unless the run succeeded and its page is visible. */
-async function showRunResult(workbench: IntentWorkbench, open: OpenIntent, follower: RunFollower): Promise<void> {
+async function showRunResult(workbench: IntentWorkbench, open: IntentDocument, follower: RunFollower): Promise<void> {
   const { run } = follower;
   if (run === null) return;
   const text = `${documentLabel(open)}: ${runSentence(run)}`;
-  const isGood = isRunGood(run);
-  if (isGood && workbench.pages.isVisible(open)) return;
-  const show = isGood ? showInfo : showWarning;
+  const hasSucceeded = isRunGood(run);
+  if (hasSucceeded && workbench.pages.isVisible(open)) return;
+  const show = hasSucceeded ? showInfo : showWarning;
   const connectionId = open.session.subject()?.connection.id;
   const task = connectionId === undefined ? null : taskOfRun(connectionId, run);
   const choice = await show(
@@ -141,7 +141,7 @@ async function showRunResult(workbench: IntentWorkbench, open: OpenIntent, follo
 }
 
 /** If the plan cannot be applied, shows the reason and returns `true`. */
-async function reportIfRejected(open: OpenIntent): Promise<boolean> {
+async function reportIfRejected(open: IntentDocument): Promise<boolean> {
   const [rejection] = open.session.blockers();
   if (rejection === undefined) return false;
   await showFailure(
@@ -152,7 +152,7 @@ async function reportIfRejected(open: OpenIntent): Promise<boolean> {
   return true;
 }
 
-async function showFailure(open: OpenIntent, message: string, rejection?: ApplyBlocker): Promise<void> {
+async function showFailure(open: IntentDocument, message: string, rejection?: ApplyBlocker): Promise<void> {
   const choice = await showError(message, buttonFor(rejection));
   const clusterId = open.session.subject()?.id;
   if (choice === intentCommandMessages.planAgain())
@@ -176,7 +176,7 @@ function buttonFor(rejection: ApplyBlocker | undefined): string {
 }
 
 /** Returns a label such as "shop.proxbox-intent.yaml for lab". */
-function documentLabel({ uri, session }: OpenIntent): string {
+function documentLabel({ uri, session }: IntentDocument): string {
   const name = plainText(uri.path.split('/').at(-1) ?? '', 100);
   const cluster = session.subjectName();
   return cluster === null

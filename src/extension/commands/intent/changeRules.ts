@@ -7,11 +7,11 @@ import {
   selfApprovalConfirmation,
   ttlFault,
 } from '../../../ui/approvals/approvalRules.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { promptForText, showInfo } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
@@ -20,30 +20,30 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 /** A settings patch, and the message to show after it is saved. */
 interface Change {
   readonly patch: IntentSettingsPatch;
-  readonly reported: string;
+  readonly successMessage: string;
 }
 
 /** Changes a server-wide rule: self-approval, request expiration, or the warning about plaintext passwords. */
-export async function changeRules(views: WriteViews): Promise<void> {
+export async function changeRules(views: ChangeViews): Promise<void> {
   const server = await pickServer(views, intentCommandMessages.selectRulesServer());
   if (server === undefined) return;
   const name = plainText(server.name, 60);
   const [me, settings] = await callServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
   // The server enforces this too. Checking first saves the user from typing a pointless confirmation.
   if (!me.permissions.includes('admin'))
-    throw new OperatorError(intentCommandMessages.rulesRequireAdmin({ actor: actorName(me.actor), name }));
-  const row = await chooseOne(approvalRuleRows(settings), {
+    throw new UserFacingError(intentCommandMessages.rulesRequireAdmin({ actor: actorName(me.actor), name }));
+  const row = await showQuickPick(approvalRuleRows(settings), {
     title: intentCommandMessages.rulesTitle({ name }),
     placeHolder: intentCommandMessages.selectRule(),
   });
-  const change = row === undefined ? undefined : await changeOf(row.rule, settings, server.name);
+  const change = row === undefined ? undefined : await promptForChange(row.rule, settings, server.name);
   if (change === undefined) return;
   await callServer(server, (intent) => intent.changeSettings(change.patch));
   await views.poller.refresh();
-  void showInfo(`${name}: ${change.reported}`);
+  void showInfo(`${name}: ${change.successMessage}`);
 }
 
-async function changeOf(
+async function promptForChange(
   rule: RuleRow['rule'],
   settings: IntentSettings,
   connectionName: string,
@@ -51,10 +51,10 @@ async function changeOf(
   switch (rule) {
     case 'selfApproval': {
       const allowed = !settings.intent_apply_authorization_self_approve_allowed;
-      if (allowed && !(await confirmed(selfApprovalConfirmation(connectionName)))) return undefined;
+      if (allowed && !(await requestConfirmation(selfApprovalConfirmation(connectionName)))) return undefined;
       return {
         patch: { intent_apply_authorization_self_approve_allowed: allowed },
-        reported: allowed
+        successMessage: allowed
           ? intentCommandMessages.selfApprovalEnabled()
           : intentCommandMessages.selfApprovalDisabled(),
       };
@@ -70,14 +70,14 @@ async function changeOf(
       const days = Number(text.trim());
       return {
         patch: { intent_deletion_request_ttl_days: days },
-        reported: intentCommandMessages.expiryChanged({ days }),
+        successMessage: intentCommandMessages.expiryChanged({ days }),
       };
     }
     case 'plaintextWarning': {
       const on = !settings.intent_warn_plaintext_password;
       return {
         patch: { intent_warn_plaintext_password: on },
-        reported: on
+        successMessage: on
           ? intentCommandMessages.passwordWarningEnabled()
           : intentCommandMessages.passwordWarningDisabled(),
       };

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** Commands that pause, resume and cancel a run from the Activity view. */
@@ -13,19 +13,19 @@ const runRow = z.object({
 
 /** Pauses or resumes a run, or cancels the steps that have not started yet. */
 export async function changeRun(
-  { services, poller }: WriteViews,
+  { services, poller }: ChangeViews,
   change: 'pause' | 'resume' | 'cancel',
   argument: unknown,
 ): Promise<void> {
   const row = runRow.safeParse(argument);
-  if (!row.success) throw new OperatorError(intentCommandMessages.selectRunInView());
+  if (!row.success) throw new UserFacingError(intentCommandMessages.selectRunInView());
   const { connectionId, runUuid } = row.data.open.argument;
   const active = services.registry.active.get(connectionId);
-  if (active === undefined) throw new OperatorError(intentCommandMessages.runConnectionDisabled());
+  if (active === undefined) throw new UserFacingError(intentCommandMessages.runConnectionDisabled());
   try {
     await active.intent[`${change}Run`](runUuid);
   } catch (error) {
-    throw new OperatorError(intentSentence(error, active.setting.name));
+    throw new UserFacingError(intentSentence(error, active.setting.name));
   }
   await poller.refresh();
 }

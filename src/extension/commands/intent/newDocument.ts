@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { changeGuestText, newIntentPlace, newIntentText } from '../../../ui/documents/newIntent.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { OpenIntents } from '../../intent/openIntents.ts';
+import type { IntentDocumentManager } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
 import { pickClusterId } from '../pickRow.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
@@ -13,7 +13,7 @@ export async function newDocument({ model }: Services, { documents }: IntentWork
   if (clusterId === undefined && model.clusters().length > 0) return;
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
   const text = newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry));
-  await documents.openNew(await freeUri(documents), text, entry?.connection.id);
+  await documents.openNew(await unusedUri(documents), text, entry?.connection.id);
 }
 
 /** Opens an untitled intent document that updates one guest, prefilled with its current configuration. */
@@ -29,14 +29,14 @@ export async function changeGuest(
   // If the request fails, the document contains example values instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
   await documents.openNew(
-    await freeUri(documents),
+    await unusedUri(documents),
     changeGuestText(guest, detail?.config ?? null),
     entry?.id,
   );
 }
 
 /** Returns an unused URI for an untitled document, in the first workspace folder if there is one. */
-async function freeUri(documents: OpenIntents): Promise<vscode.Uri> {
+async function unusedUri(documents: IntentDocumentManager): Promise<vscode.Uri> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   for (let number = 1; ; number += 1) {
     const name = `${number === 1 ? 'new' : `new-${number}`}.proxbox-intent.yaml`;

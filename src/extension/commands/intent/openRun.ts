@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../deletion/writeFeature.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** The Open Run command. */
@@ -11,19 +11,19 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 const runArgument = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });
 
 /** Opens the page of a run. Prompts for a run if none is given. */
-export async function openRun(intent: IntentFeature, write: WriteFeature, argument: unknown): Promise<void> {
+export async function openRun(intent: IntentFeature, write: ChangesFeature, argument: unknown): Promise<void> {
   const address = runArgument.safeParse(argument ?? (await pickRun(write)));
   if (address.success) await (await intent.load()).pages.openRun(address.data);
 }
 
 /** Prompts for one of the runs in the Activity view. */
-async function pickRun(write: WriteFeature): Promise<unknown> {
+async function pickRun(write: ChangesFeature): Promise<unknown> {
   const { activity, poller } = await write.load();
   await poller.refresh();
   const items = activity
     .getChildren()
     .filter(({ contextValue }) => /^run\b/.test(contextValue))
     .map(({ label, description, open }) => ({ label, description, address: open?.argument }));
-  if (items.length === 0) throw new OperatorError(intentCommandMessages.noRuns());
-  return (await chooseOne(items, { placeHolder: intentCommandMessages.selectRun() }))?.address;
+  if (items.length === 0) throw new UserFacingError(intentCommandMessages.noRuns());
+  return (await showQuickPick(items, { placeHolder: intentCommandMessages.selectRun() }))?.address;
 }

@@ -2,24 +2,24 @@ import * as vscode from 'vscode';
 import type { TaskAddress } from '../../../domain/model/taskAddress.ts';
 import { knownTasks } from '../../../ui/changes/taskLogText.ts';
 import { taskAddressSchema, taskLogUri } from '../../deletion/taskLogDocument.ts';
-import type { WriteFeature } from '../../deletion/writeFeature.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import type { ChangesFeature } from '../../deletion/writeFeature.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** Opens the log of a Proxmox task as a read-only document, and reloads it if it is already open. */
-export async function openTaskLog(write: WriteFeature, argument: unknown): Promise<void> {
+export async function openTaskLog(write: ChangesFeature, argument: unknown): Promise<void> {
   // View menus pass the whole row.
   const named = argument instanceof Object && 'task' in argument ? argument.task : argument;
   const given = taskAddressSchema.safeParse(named);
   const address = given.success ? given.data : await pickTask(write);
   if (address === undefined) return;
   const uri = taskLogUri(address);
-  write.renew(uri);
+  write.refreshDocument(uri);
   await vscode.window.showTextDocument(uri, { preview: true });
 }
 
-async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
+async function pickTask(write: ChangesFeature): Promise<TaskAddress | undefined> {
   const { poller } = await write.load();
   const items = poller.snapshots.flatMap((snapshot) =>
     knownTasks(snapshot).map(({ label, address }) => ({
@@ -28,7 +28,7 @@ async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
       address,
     })),
   );
-  if (items.length === 0) throw new OperatorError(intentCommandMessages.noTasks());
+  if (items.length === 0) throw new UserFacingError(intentCommandMessages.noTasks());
   const placeHolder = intentCommandMessages.selectTask();
-  return (await chooseOne(items, { placeHolder }))?.address;
+  return (await showQuickPick(items, { placeHolder }))?.address;
 }

@@ -2,9 +2,9 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { intentFileGlob, intentLanguageOf } from '../../../ui/documents/intentFile.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { OpenIntent } from '../../intent/openIntent.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import type { IntentDocument } from '../../intent/openIntent.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 const maxFiles = 200;
@@ -17,13 +17,13 @@ export async function pickDocument(
   workbench: IntentWorkbench,
   argument: unknown,
   placeholder: string,
-): Promise<OpenIntent | undefined> {
+): Promise<IntentDocument | undefined> {
   const uri =
     uriOf(argument) ?? activeUri() ?? workbench.pages.activeDocument() ?? (await pickedUri(placeholder));
   if (uri === undefined) return undefined;
   const open = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
   if (open === null)
-    throw new OperatorError(
+    throw new UserFacingError(
       intentCommandMessages.notAnIntentDocument({ file: path.posix.basename(uri.path) }),
     );
   return open;
@@ -44,7 +44,7 @@ function activeUri(): vscode.Uri | undefined {
 
 async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
   const files = await vscode.workspace.findFiles(intentFileGlob, undefined, maxFiles);
-  if (files.length === 0) throw new OperatorError(intentCommandMessages.noDocuments());
+  if (files.length === 0) throw new UserFacingError(intentCommandMessages.noDocuments());
   const items = files
     .map((uri) => ({
       label: path.posix.basename(uri.path),
@@ -53,5 +53,5 @@ async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
     }))
     .sort((a, b) => (a.label < b.label ? -1 : 1));
   if (items.length === 1) return items[0]?.uri;
-  return (await chooseOne(items, { placeHolder: placeholder }))?.uri;
+  return (await showQuickPick(items, { placeHolder: placeholder }))?.uri;
 }

@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
-import type { OpenIntent } from '../../intent/openIntent.ts';
+import type { IntentDocument } from '../../intent/openIntent.ts';
 import { withProgressNotification } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
 
@@ -20,7 +20,7 @@ export async function showPlan(workbench: IntentWorkbench, argument: unknown): P
   if (open !== undefined) await workbench.pages.openPlan(open);
 }
 
-async function makePlan({ session }: OpenIntent): Promise<void> {
+async function makePlan({ session }: IntentDocument): Promise<void> {
   const cluster = session.target()?.record.name ?? session.read.cluster;
   await withProgressNotification(
     cluster === null
@@ -40,10 +40,10 @@ async function makePlan({ session }: OpenIntent): Promise<void> {
 }
 
 /** Prompts for a connection if several have a cluster with the document's key. Returns `false` if the user cancels. */
-async function chooseConnection({ session }: OpenIntent): Promise<boolean> {
+async function chooseConnection({ session }: IntentDocument): Promise<boolean> {
   const candidates = session.candidates();
   if (candidates.length < 2 || session.target() !== null) return true;
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     candidates.map(({ record, connection }) => ({
       label: record.name,
       description: connection.name,

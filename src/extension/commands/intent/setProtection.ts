@@ -1,9 +1,9 @@
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { type ProtectionLevel, protectionLevels } from '../../../ui/changes/applyConfirmation.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import { protectionOf, setProtection } from '../../settings/protectionSetting.ts';
+import { getProtection, setProtection } from '../../settings/protectionSetting.ts';
 import { pickClusterId } from '../pickRow.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
@@ -20,8 +20,8 @@ export async function chooseProtection({ model }: Services, argument: unknown): 
   const clusterId = await pickClusterId(model, argument, intentCommandMessages.selectClusterToProtect());
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
   if (entry === undefined) return;
-  const current = protectionOf(entry.id);
-  const chosen = await chooseOne(
+  const current = getProtection(entry.id);
+  const chosen = await showQuickPick(
     protectionLevels.map((level) => ({
       label: level,
       description: level === current ? extensionMessages.current() : '',

@@ -5,10 +5,10 @@ import { writesConfirmation, writesPhrase } from '../../../ui/changes/applyConfi
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { pickClusterId } from '../pickRow.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
@@ -21,8 +21,8 @@ export async function turnOnWrites(
   argument: unknown,
 ): Promise<void> {
   const chosen = await chooseCluster(services, argument, intentCommandMessages.selectClusterToEnableWrites());
-  if (chosen === undefined || !(await confirmed(writesConfirmation(chosen.setting.name)))) return;
-  await change(chosen, {
+  if (chosen === undefined || !(await requestConfirmation(writesConfirmation(chosen.setting.name)))) return;
+  await patchSettings(chosen, {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: writesPhrase,
     endpoints: [{ cluster: chosen.key, allow_writes: true }],
@@ -30,7 +30,7 @@ export async function turnOnWrites(
   void showInfo(
     intentCommandMessages.writesEnabled({ name: plainText(chosen.setting.name, 60), cluster: chosen.name }),
   );
-  await (await intent.load()).planAnew(chosen.setting.id);
+  await (await intent.load()).replanVisible(chosen.setting.id);
 }
 
 /** Turns off writes for one cluster or the whole server. This is the safe direction, so no phrase is required. */
@@ -54,13 +54,13 @@ export async function turnOffWrites(
     all,
   );
   if (answer === undefined) return;
-  await change(
+  await patchSettings(
     chosen,
     answer === all
       ? { netbox_to_proxmox_enabled: false }
       : { endpoints: [{ cluster: chosen.key, allow_writes: false }] },
   );
-  await (await intent.load()).planAnew(chosen.setting.id);
+  await (await intent.load()).replanVisible(chosen.setting.id);
 }
 
 async function chooseCluster(services: Services, argument: unknown, question: string) {
@@ -70,24 +70,24 @@ async function chooseCluster(services: Services, argument: unknown, question: st
   if (entry === undefined) return undefined;
   const active = registry.active.get(entry.connection.id);
   if (active === undefined)
-    throw new OperatorError(
+    throw new UserFacingError(
       extensionMessages.connectionDisabled({ name: plainText(entry.connection.name, 60) }),
     );
   const { intent, setting } = active;
   return { intent, setting, key: entry.record.key, name: plainText(clusterDisplayName(model, entry), 60) };
 }
 
-type Chosen = NonNullable<Awaited<ReturnType<typeof chooseCluster>>>;
+type SelectedCluster = NonNullable<Awaited<ReturnType<typeof chooseCluster>>>;
 
-async function change(
-  { intent, setting }: Chosen,
-  patch: Parameters<Chosen['intent']['changeSettings']>[0],
+async function patchSettings(
+  { intent, setting }: SelectedCluster,
+  patch: Parameters<SelectedCluster['intent']['changeSettings']>[0],
 ): Promise<void> {
   try {
     await intent.changeSettings(patch);
     // Refresh now, so that the next permission check does not use the old setting.
     await vscode.commands.executeCommand('proxbox.deletion.refresh');
   } catch (error) {
-    throw new OperatorError(intentSentence(error, setting.name));
+    throw new UserFacingError(intentSentence(error, setting.name));
   }
 }

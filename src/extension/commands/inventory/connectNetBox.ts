@@ -4,7 +4,7 @@ import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { netboxSecretId } from '../../inventory/netboxConnection.ts';
 import { showModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
-import { setUserValue, userValue } from '../../settings/userValue.ts';
+import { setUserSetting, getUserSetting } from '../../settings/userValue.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
 
 /** Commands that connect the built-in aggregators to NetBox and disconnect them. */
@@ -16,15 +16,15 @@ interface Draft {
 }
 
 /** The parts of an existing NetBox setting that the wizard reuses. */
-interface Former extends Partial<Draft['address']> {
+interface PreviousSetting extends Partial<Draft['address']> {
   /** Fingerprint of the pinned certificate. */
   readonly fingerprint?: string;
 }
 
 /** Prompts for the address and token of NetBox and saves them. This writes nothing to NetBox. */
 export async function connectNetBox(services: Services): Promise<void> {
-  const before = userValue('netbox');
-  const { fingerprint, ...known }: Former = typeof before === 'object' && before !== null ? before : {};
+  const before = getUserSetting('netbox');
+  const { fingerprint, ...known }: PreviousSetting = typeof before === 'object' && before !== null ? before : {};
   const draft: Draft = {
     address: { host: '', port: 443, path: '', useHttps: true, ...known },
     trust: 'verified',
@@ -41,7 +41,7 @@ export async function connectNetBox(services: Services): Promise<void> {
   if (!finished) return;
   const { host, port, path, useHttps } = draft.address;
   await services.secrets.store(netboxSecretId, { kind: 'netbox', token: draft.token });
-  await setUserValue('netbox', {
+  await setUserSetting('netbox', {
     ...known,
     host,
     port,
@@ -65,8 +65,8 @@ export async function disconnectNetBox(services: Services): Promise<void> {
     disconnect,
   );
   if (answer !== disconnect) return;
-  await setUserValue('netbox', undefined);
-  await services.secrets.forget(netboxSecretId);
+  await setUserSetting('netbox', undefined);
+  await services.secrets.delete(netboxSecretId);
 }
 
 const addressStep: WizardStep<Draft> = async (draft, position) => {
@@ -77,20 +77,20 @@ const addressStep: WizardStep<Draft> = async (draft, position) => {
     value: host === '' ? '' : `${useHttps ? 'https' : 'http'}://${host}:${port}${path}`,
     check: (text) => {
       const address = addressOf(text);
-      return 'fault' in address ? address.fault : null;
+      return 'validationError' in address ? address.validationError : null;
     },
   });
   if (typeof answer !== 'object') return answer;
   const address = addressOf(answer.value);
-  if (!('fault' in address)) draft.address = address;
+  if (!('validationError' in address)) draft.address = address;
   return 'next';
 };
 
 /** Parses a NetBox URL. The scheme defaults to HTTPS, and the port to the scheme's default. */
-function addressOf(text: string): Draft['address'] | { readonly fault: string } {
+function addressOf(text: string): Draft['address'] | { readonly validationError: string } {
   const [, origin = '', path = ''] = /^((?:https?:\/\/)?[^/?#]+)(\/[^?#]*)?/i.exec(text.trim()) ?? [];
   const address = parseTypedAddress(origin);
-  if ('fault' in address) return address;
+  if ('validationError' in address) return address;
   const useHttps = address.https !== false;
   return {
     host: address.host,

@@ -4,8 +4,8 @@ import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { withProgressNotification } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError, rowIdsOf } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
 
 /** Determines which server and objects a NetBox command applies to. */
@@ -13,7 +13,7 @@ import { netboxCommandMessages } from './netboxCommandMessages.ts';
 const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.array(z.string()) });
 
 /** The objects that a command applies to, and the differences between Proxmox and NetBox. */
-export interface ChosenDifference {
+export interface SelectedDifference {
   readonly snapshot: NetBoxSnapshot;
   readonly difference: NetBoxReport;
   /** An empty list selects all objects. */
@@ -25,7 +25,7 @@ export async function chooseDifference(
   views: NetBoxViews,
   argument: unknown,
   all?: unknown,
-): Promise<ChosenDifference | undefined> {
+): Promise<SelectedDifference | undefined> {
   const target = await chooseTarget(views, argument, all);
   if (target === undefined) return undefined;
   const { poller } = views;
@@ -33,10 +33,10 @@ export async function chooseDifference(
   if (poller.snapshot(connectionId)?.difference === null)
     await withProgressNotification(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
   const snapshot = poller.snapshot(connectionId);
-  if (snapshot === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
+  if (snapshot === undefined) throw new UserFacingError(netboxCommandMessages.noLongerConfigured());
   const { difference, failure } = snapshot;
   if (difference === null)
-    throw new OperatorError(failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }));
+    throw new UserFacingError(failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }));
   return { snapshot, difference, subjects };
 }
 
@@ -55,24 +55,24 @@ function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
   const rows = rowIdsOf(argument, all).flatMap((id) => targetOfRow(id) ?? []);
   const [first] = rows;
   if (first === undefined) return null;
-  const own = rows.filter(({ connectionId }) => connectionId === first.connectionId);
+  const serverRows = rows.filter(({ connectionId }) => connectionId === first.connectionId);
   // A server row selects all of its objects.
-  const isAll = own.some(({ subject }) => subject === undefined);
+  const isAll = serverRows.some(({ subject }) => subject === undefined);
   return {
     connectionId: first.connectionId,
-    subjects: isAll ? [] : own.flatMap(({ subject }) => subject ?? []),
+    subjects: isAll ? [] : serverRows.flatMap(({ subject }) => subject ?? []),
   };
 }
 
 async function pickServer({ poller }: NetBoxViews): Promise<NetBoxTarget | undefined> {
   await poller.refresh();
   const [only, ...others] = poller.snapshots;
-  if (only === undefined) throw new OperatorError(netboxCommandMessages.notConfigured());
+  if (only === undefined) throw new UserFacingError(netboxCommandMessages.notConfigured());
   if (others.length === 0) return { connectionId: only.connectionId, subjects: [] };
   const items = poller.snapshots.map((snapshot) => ({
     label: hostOf(snapshot),
     description: snapshot.connectionName,
     target: { connectionId: snapshot.connectionId, subjects: [] },
   }));
-  return (await chooseOne(items, { placeHolder: netboxCommandMessages.selectServer() }))?.target;
+  return (await showQuickPick(items, { placeHolder: netboxCommandMessages.selectServer() }))?.target;
 }

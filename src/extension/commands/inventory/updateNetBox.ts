@@ -7,14 +7,14 @@ import { hostOf } from '../../../ui/netbox/netboxRows.ts';
 import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { showModal, withProgressNotification } from '../../messages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { netboxCommandMessages } from './netboxCommandMessages.ts';
 import { chooseDifference, chooseTarget } from './netboxTarget.ts';
 
 /** Commands that compare Proxmox with NetBox, and update, adopt or clean up NetBox objects. */
 
 /** Maximum number of objects that a confirmation dialog lists. */
-const namedObjects = 30;
+const maxListedObjects = 30;
 
 /** Runs a new comparison between Proxmox and NetBox. */
 export async function compareNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
@@ -26,7 +26,7 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
     await poller.refreshObjects();
   });
   const failure = poller.snapshot(target.connectionId)?.failure ?? null;
-  if (failure !== null) throw new OperatorError(failure);
+  if (failure !== null) throw new UserFacingError(failure);
 }
 
 /** Writes all differences, or the selected ones, to NetBox after confirmation. */
@@ -41,11 +41,11 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
     ),
   );
   if (pending.length === 0)
-    throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(snapshot) }));
+    throw new UserFacingError(netboxCommandMessages.noDifferences({ host: hostOf(snapshot) }));
   const update = netboxCommandMessages.updateButton();
   const answer = await showModal(
     netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
-    listed(
+    formatList(
       pending.map(
         ({ subject, differences: words }) =>
           `${views.labelOf(snapshot.connectionId, subject)}: ${words.slice(0, 3).join(', ')}`,
@@ -55,7 +55,7 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
   );
   if (answer !== update) return;
   const request = subjects.length === 0 ? {} : { subjects: pending.map(({ subject }) => subject) };
-  await send(views, snapshot, request);
+  await sendUpdate(views, snapshot, request);
 }
 
 /** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
@@ -73,14 +73,14 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
   const questions = difference.questions.filter(({ name }) => needed.has(name));
   const [first, ...others] = questions;
   if (first === undefined)
-    throw new OperatorError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
+    throw new UserFacingError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
   const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
   const answer = await showModal(
     others.length === 0
       ? netboxCommandMessages.adoptOneQuestion({ object: plainText(first.object, 60) })
       : netboxCommandMessages.adoptManyQuestion({ count: questions.length }),
     [
-      listed(
+      formatList(
         questions.map(
           (question) =>
             `${plainText(question.object, 80)} (${plainText(question.name, 80)}), ${plainText(question.origin, 200)}. ${plainText(adoptionText(question), 600)}`,
@@ -92,7 +92,7 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
     adopt,
   );
   if (answer !== adopt) return;
-  await send(views, snapshot, {
+  await sendUpdate(views, snapshot, {
     adopt: questions.map(({ name }) => name),
     subjects: questions.map(({ subject }) => subject),
   });
@@ -108,18 +108,18 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
   const { snapshot, difference } = chosen;
   const { gone, sweepCode } = difference;
   if (sweepCode === null)
-    throw new OperatorError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
+    throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
   const unmarked = gone.filter(({ isMarked }) => !isMarked);
   const deletes = unmarked.length === 0;
-  const meant = deletes ? gone : unmarked;
+  const affected = deletes ? gone : unmarked;
   const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
   const answer = await showModal(
     deletes
-      ? netboxCommandMessages.deleteQuestion({ count: meant.length, host: hostOf(snapshot) })
-      : netboxCommandMessages.markQuestion({ count: meant.length }),
+      ? netboxCommandMessages.deleteQuestion({ count: affected.length, host: hostOf(snapshot) })
+      : netboxCommandMessages.markQuestion({ count: affected.length }),
     [
-      listed(
-        meant.map(
+      formatList(
+        affected.map(
           (guest) =>
             `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${deletes ? `. ${deletionText(guest)}` : ''}`,
         ),
@@ -129,21 +129,21 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
     ].join('\n'),
     button,
   );
-  if (answer === button) await send(views, snapshot, { sweep: { code: sweepCode, delete: deletes } });
+  if (answer === button) await sendUpdate(views, snapshot, { sweep: { code: sweepCode, delete: deletes } });
 }
 
-async function send(views: NetBoxViews, snapshot: NetBoxSnapshot, request: NetBoxUpdate): Promise<void> {
+async function sendUpdate(views: NetBoxViews, snapshot: NetBoxSnapshot, request: NetBoxUpdate): Promise<void> {
   try {
     await views.poller.update(snapshot.connectionId, request);
   } catch (error) {
-    throw new OperatorError(intentSentence(error, snapshot.connectionName));
+    throw new UserFacingError(intentSentence(error, snapshot.connectionName));
   }
 }
 
-function listed(lines: readonly string[]): string {
-  const more = lines.length - namedObjects;
+function formatList(lines: readonly string[]): string {
+  const more = lines.length - maxListedObjects;
   return [
-    ...lines.slice(0, namedObjects),
+    ...lines.slice(0, maxListedObjects),
     ...(more > 0 ? [netboxCommandMessages.moreObjects({ count: more })] : []),
   ].join('\n');
 }

@@ -4,36 +4,36 @@ import type { Permission } from '../../../contract/intent/permissions.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { checkHaAvailable, type OperationRejection, checkWriteAccess } from '../../../ui/operations/operateGate.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showModal, showWarning } from '../../messages.ts';
-import { protectionOf } from '../../settings/protectionSetting.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { getProtection } from '../../settings/protectionSetting.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Permission checks and confirmations that precede an operation on a cluster. */
 
 /** Shows a modal dialog. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
 export async function confirmOnCluster<Button extends string>(
-  { services: { model } }: WriteViews,
+  { services: { model } }: ChangeViews,
   clusterId: string,
   question: { readonly title: string; readonly lines: readonly string[] },
   ...buttons: readonly Button[]
 ): Promise<Button | undefined> {
   const entry = model.clusterEntry(clusterId);
   const chosen = await showModal(`${question.title}?`, question.lines.join('\n'), ...buttons);
-  if (chosen === undefined || entry === undefined || protectionOf(clusterId) !== 'protected') return chosen;
+  if (chosen === undefined || entry === undefined || getProtection(clusterId) !== 'protected') return chosen;
   const expected = clusterDisplayName(model, entry);
   const name = plainText(expected, 60);
-  const isSure = await confirmed({
+  const isConfirmed = await requestConfirmation({
     kind: 'typed',
     title: question.title,
     prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
     expected,
     mistake: operationCommandMessages.clusterNameMismatch(),
   });
-  return isSure ? chosen : undefined;
+  return isConfirmed ? chosen : undefined;
 }
 
 /** A cluster that the user is permitted to change, and the connection to it. */
@@ -49,8 +49,8 @@ export interface ClusterAccess {
  *
  * @param title the operation's title, such as "Shut Down".
  */
-export async function accessCluster(
-  { services, poller }: WriteViews,
+export async function checkClusterAccess(
+  { services, poller }: ChangeViews,
   clusterId: string,
   title: string,
   permission: Permission,
@@ -58,12 +58,12 @@ export async function accessCluster(
   const entry = services.model.clusterEntry(clusterId);
   if (entry === undefined) return null;
   const { connection, record } = entry;
-  const whyNot = (): OperationRejection | null =>
+  const findRejection = (): OperationRejection | null =>
     checkWriteAccess(poller.snapshot(connection.id), record.key, permission) ??
     (permission === 'manage_ha' ? checkHaAvailable(record) : null);
   // Another user may have turned on writes since the last poll.
-  if (whyNot() !== null) await poller.refresh();
-  const rejection = whyNot();
+  if (findRejection() !== null) await poller.refresh();
+  const rejection = findRejection();
   if (rejection !== null) {
     const choice = await showWarning(
       operationCommandMessages.notPossible({ operation: title, reason: rejection.sentence }),
@@ -72,10 +72,10 @@ export async function accessCluster(
     if (choice === undefined) return null;
     await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', clusterId);
     await poller.refresh();
-    if (whyNot() !== null) return null;
+    if (findRejection() !== null) return null;
   }
   const active = services.registry.active.get(connection.id);
   if (active === undefined)
-    throw new OperatorError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
+    throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   return { active, connection, cluster: record.key };
 }

@@ -5,7 +5,7 @@ import { knownRecordId } from '../knownRecord.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Shows which actions are currently unavailable for a row, and why. */
-export async function explainOff({ model }: Services, argument: unknown): Promise<void> {
+export async function explainUnavailable({ model }: Services, argument: unknown): Promise<void> {
   const sentences = offSentences(model, knownRecordId(model, argument) ?? '');
   await showWarning(sentences.length === 0 ? operationCommandMessages.availableAgain() : sentences.join(' '));
 }

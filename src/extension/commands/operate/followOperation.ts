@@ -8,16 +8,16 @@ import { operatedSentence } from '../../../ui/changes/operateWords.ts';
 import { isItemEnded, isRunGood, waitingMessage } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import { RunFollower } from '../../../ui/plans/runFollower.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { createIntentPort } from '../../intent/intentPorts.ts';
 import { watchWithProgress } from '../../intent/watchInNotice.ts';
 import { showInfo, showWarning } from '../../messages.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 
 /** Starts a run of operations and reports its progress and result in notifications. */
 
-export interface Operation {
+export interface RunRequest {
   readonly connection: { readonly id: string; readonly name: string };
   /** The cluster's key. */
   readonly cluster: string;
@@ -26,7 +26,7 @@ export interface Operation {
   /** The start of the progress title, such as "Shutting down". */
   readonly doing: string;
   /** The rest of the progress title, such as "VM 105 (db-01)". */
-  readonly whom: string;
+  readonly targetLabel: string;
   readonly isCancellable: boolean;
   /** The `node` of the drain plan that the steps come from. */
   readonly drainNode?: string | null;
@@ -35,11 +35,11 @@ export interface Operation {
 }
 
 /** Starts a run, shows a progress notification until it finishes, and then shows the result. */
-export async function followOperation(views: WriteViews, operation: Operation): Promise<void> {
-  const { connection, cluster, steps, concurrency: atOnce, drainNode, doing, whom } = operation;
+export async function startAndTrackRun(views: ChangeViews, request: RunRequest): Promise<void> {
+  const { connection, cluster, steps, concurrency: atOnce, drainNode, doing, targetLabel } = request;
   const port = createIntentPort(views.services, connection.id);
   if (port === null)
-    throw new OperatorError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
+    throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   const runUuid = randomUUID();
   const first = await port.operate(cluster, {
     runUuid,
@@ -58,22 +58,22 @@ export async function followOperation(views: WriteViews, operation: Operation): 
   void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
   try {
-    const watched = await watchWithProgress(`${doing} ${whom}`, {
-      who: whom,
+    const watched = await watchWithProgress(`${doing} ${targetLabel}`, {
+      label: targetLabel,
       ended: follower.ended(),
       task,
       progress: {
         read: () => progressOf(follower),
         onDidChange: follower.onDidChange,
-        ...(operation.isCancellable ? { cancel: () => void follower.cancelRest() } : {}),
+        ...(request.isCancellable ? { cancel: () => void follower.cancelRest() } : {}),
       },
     });
     void views.poller.refresh();
     const { run } = follower;
     if (watched !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();
-    const text = operatedSentence(run, `${doing} ${whom}`);
-    if ((await operation.report?.(run, text)) === true) return;
+    const text = operatedSentence(run, `${doing} ${targetLabel}`);
+    if ((await request.report?.(run, text)) === true) return;
     const choice = isRunGood(run)
       ? await showInfo(text)
       : await showWarning(text, ...(address === null ? [] : [extensionMessages.openTaskLog()]));

@@ -10,8 +10,8 @@ import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { resourceFor, requestStateDescriptions } from '../../../ui/operations/haMeaning.ts';
 import { promptForText } from '../../messages.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { type OptionsPrompt, createOptionsPrompt } from './verbOptions.ts';
@@ -35,58 +35,58 @@ export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionP
       const group = await pickGroup(
         model,
         clusterId,
-        haCommandMessages.selectGroupForGuests({ guests: whom(guests) }),
+        haCommandMessages.selectGroupForGuests({ guests: targetLabel(guests) }),
       );
       return group === undefined ? undefined : group === '' ? {} : { group };
     },
 
     async set_ha_state(_active, guests) {
-      const now = guests.length === 1 ? resourceOf(guests[0])?.requestState : null;
-      const chosen = await chooseOne(
+      const current = guests.length === 1 ? resourceOf(guests[0])?.requestState : null;
+      const chosen = await showQuickPick(
         haRequestedStates.map((state) => ({
           label: state,
           description:
-            state === now
+            state === current
               ? haCommandMessages.currentState({ description: requestStateDescriptions[state] })
               : requestStateDescriptions[state],
           state,
         })),
-        { placeHolder: haCommandMessages.selectState({ guests: whom(guests) }) },
+        { placeHolder: haCommandMessages.selectState({ guests: targetLabel(guests) }) },
       );
       return chosen === undefined ? undefined : { state: chosen.state };
     },
 
     async change_ha_resource(_active, guests) {
-      const now = guests.length === 1 ? resourceOf(guests[0]) : undefined;
+      const current = guests.length === 1 ? resourceOf(guests[0]) : undefined;
       const hasGroups = model.index(clusterId).ids.group.size > 0;
-      const chosen = await chooseOne<SettingPick>(
+      const chosen = await showQuickPick<SettingPick>(
         [
           {
             key: 'max_restart',
             label: haCommandMessages.maxRestart(),
-            description: reported(now?.maxRestart),
+            description: formatOptional(current?.maxRestart),
             detail: haCommandMessages.maxRestartHint(),
           },
           {
             key: 'max_relocate',
             label: haCommandMessages.maxRelocate(),
-            description: reported(now?.maxRelocate),
+            description: formatOptional(current?.maxRelocate),
             detail: haCommandMessages.maxRelocateHint(),
           },
           hasGroups
             ? {
                 key: 'group',
                 label: haCommandMessages.group(),
-                description: now?.group ?? '',
+                description: current?.group ?? '',
                 detail: haCommandMessages.groupHint(),
               }
             : {
                 key: 'failback',
                 label: haCommandMessages.failback(),
                 description:
-                  now?.failback == null
+                  current?.failback == null
                     ? ''
-                    : now.failback
+                    : current.failback
                       ? haCommandMessages.failbackOn()
                       : haCommandMessages.failbackOff(),
                 detail: haCommandMessages.failbackHint(),
@@ -94,13 +94,13 @@ export function haOptionPrompts(model: FleetModel, clusterId: string): HaOptionP
           {
             key: 'comment',
             label: haCommandMessages.comment(),
-            description: plainText(now?.comment ?? '', 100),
+            description: plainText(current?.comment ?? '', 100),
             detail: '',
           },
         ],
-        { placeHolder: haCommandMessages.selectSetting({ guests: whom(guests) }) },
+        { placeHolder: haCommandMessages.selectSetting({ guests: targetLabel(guests) }) },
       );
-      return chosen === undefined ? undefined : promptForSetting(model, clusterId, chosen.key, now);
+      return chosen === undefined ? undefined : promptForSetting(model, clusterId, chosen.key, current);
     },
 
     migrate_with_ha: createTargetPrompt('migrate_with_ha'),
@@ -121,7 +121,7 @@ async function promptForSetting(
   model: FleetModel,
   clusterId: string,
   key: keyof Settings,
-  now: HaResource | undefined,
+  current: HaResource | undefined,
 ): Promise<Settings | undefined> {
   switch (key) {
     case 'group': {
@@ -129,7 +129,7 @@ async function promptForSetting(
       return group === undefined ? undefined : { group };
     }
     case 'failback': {
-      const chosen = await chooseOne(
+      const chosen = await showQuickPick(
         [
           {
             label: haCommandMessages.failbackOn(),
@@ -147,7 +147,7 @@ async function promptForSetting(
       return chosen === undefined ? undefined : { failback: chosen.failback };
     }
     case 'comment': {
-      const comment = await promptForText({ title: haCommandMessages.comment(), value: now?.comment ?? '' });
+      const comment = await promptForText({ title: haCommandMessages.comment(), value: current?.comment ?? '' });
       return comment === undefined ? undefined : { comment: comment.trim() };
     }
     default: {
@@ -155,7 +155,7 @@ async function promptForSetting(
         title: key === 'max_restart' ? haCommandMessages.maxRestart() : haCommandMessages.maxRelocate(),
         prompt:
           key === 'max_restart' ? haCommandMessages.maxRestartHint() : haCommandMessages.maxRelocateHint(),
-        value: reported(key === 'max_restart' ? now?.maxRestart : now?.maxRelocate),
+        value: formatOptional(key === 'max_restart' ? current?.maxRestart : current?.maxRelocate),
         validateInput: (text) => (/^\d{1,2}$/.test(text.trim()) ? null : haCommandMessages.invalidAttempts()),
       });
       return value === undefined ? undefined : { [key]: Number(value) };
@@ -170,8 +170,8 @@ async function pickGroup(
   placeHolder: string,
 ): Promise<string | undefined> {
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
-  if (groups.length === 0) throw new OperatorError(haCommandMessages.noGroups());
-  const chosen = await chooseOne(
+  if (groups.length === 0) throw new UserFacingError(haCommandMessages.noGroups());
+  const chosen = await showQuickPick(
     [
       { label: haCommandMessages.noGroup(), description: haCommandMessages.noGroupDescription(), name: '' },
       ...groups.map((group) => ({
@@ -185,12 +185,12 @@ async function pickGroup(
   return chosen?.name;
 }
 
-function whom([first, ...others]: readonly [Guest, ...Guest[]]): string {
+function targetLabel([first, ...others]: readonly [Guest, ...Guest[]]): string {
   return others.length === 0
     ? changeLabel(first)
     : operationCommandMessages.guestCount({ count: others.length + 1 });
 }
 
-function reported(value: number | null | undefined): string {
+function formatOptional(value: number | null | undefined): string {
   return value == null ? '' : String(value);
 }

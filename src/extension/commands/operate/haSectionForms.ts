@@ -7,8 +7,8 @@ import { resourceLabel } from '../../../domain/text/labels.ts';
 import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import { promptForText } from '../../messages.ts';
-import { chooseOne, chooseSome } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showQuickPick, showMultiQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 
 /** Prompts for the fields of an HA rule or group. */
@@ -22,7 +22,7 @@ interface Choice {
 }
 
 /** Prompts for one of the choices and returns its key. */
-export async function pickOne<Key extends string>(
+export async function pickKey<Key extends string>(
   choices: { readonly [K in Key]?: Choice | undefined },
   placeHolder: string,
 ): Promise<Key | undefined> {
@@ -30,7 +30,7 @@ export async function pickOne<Key extends string>(
     const choice = choices[key];
     return choice === undefined ? [] : [{ ...choice, key }];
   });
-  return (await chooseOne(items, { placeHolder }))?.key;
+  return (await showQuickPick(items, { placeHolder }))?.key;
 }
 
 /** Prompts for nodes of a cluster and, if several are selected, for their priorities. */
@@ -43,7 +43,7 @@ export async function promptForNodes(
   const known = [...model.index(clusterId).ids.node]
     .flatMap((id) => model.node(id)?.name ?? [])
     .sort(compareNatural);
-  const chosen = await chooseSome(
+  const chosen = await showMultiQuickPick(
     known.map((name) => ({ label: name, picked: current.some((one) => one.name === name) })),
     { placeHolder },
   );
@@ -55,26 +55,26 @@ export async function promptForNodes(
     prompt: haCommandMessages.prioritiesPrompt({ node: nodes[0]?.name ?? '' }),
     value: nodesText(nodes),
     validateInput: (typed) => {
-      const read = parseNodes(typed, known);
-      return typeof read === 'string' ? read : null;
+      const parsed = parseNodes(typed, known);
+      return typeof parsed === 'string' ? parsed : null;
     },
   });
-  const read = text === undefined ? undefined : parseNodes(text, known);
-  return typeof read === 'string' ? undefined : read;
+  const parsed = text === undefined ? undefined : parseNodes(text, known);
+  return typeof parsed === 'string' ? undefined : parsed;
 }
 
 /** Prompts for HA resources of a cluster and returns their IDs. */
 export async function promptForResources(
   model: FleetModel,
   clusterId: string,
-  atLeast: number,
+  minCount: number,
   current: readonly string[],
 ): Promise<string[] | undefined> {
   const resources = [...model.index(clusterId).ids.ha]
     .flatMap((id) => model.resource(id) ?? [])
     .sort((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0));
-  if (resources.length < atLeast) throw new OperatorError(haCommandMessages.tooFewResources());
-  const chosen = await chooseSome(
+  if (resources.length < minCount) throw new UserFacingError(haCommandMessages.tooFewResources());
+  const chosen = await showMultiQuickPick(
     resources.map((resource) => ({
       label: resourceLabel(resource),
       description: plainText(describeResource(resource), 100),
@@ -84,7 +84,7 @@ export async function promptForResources(
     { placeHolder: haCommandMessages.selectGuests() },
   );
   if (chosen === undefined || chosen.length === 0) return undefined;
-  if (chosen.length < atLeast) throw new OperatorError(haCommandMessages.tooFewSelected({ count: atLeast }));
+  if (chosen.length < minCount) throw new UserFacingError(haCommandMessages.tooFewSelected({ count: minCount }));
   return chosen.map(({ sid }) => sid);
 }
 

@@ -10,21 +10,21 @@ import { missingGuest } from '../../../ui/operations/missingGuest.ts';
 import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
 import { type GuestRowOperation, inapplicableReason, isHaOperation } from '../../../ui/operations/operateGate.ts';
 import { inRunOrder } from '../../../ui/operations/runOrder.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showWarning } from '../../messages.ts';
-import { protectionOf } from '../../settings/protectionSetting.ts';
-import { OperatorError } from '../commandRegistry.ts';
-import { accessCluster } from './clusterAccess.ts';
-import { followOperation, type Operation } from './followOperation.ts';
+import { getProtection } from '../../settings/protectionSetting.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { checkClusterAccess } from './clusterAccess.ts';
+import { startAndTrackRun, type RunRequest } from './followOperation.ts';
 import { haOptionPrompts } from './haOptions.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 import { type UntypedOptionsPrompt, createOptionsPrompt } from './verbOptions.ts';
 
 /** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
-export async function operateGuests(
-  views: WriteViews,
+export async function runGuestOperation(
+  views: ChangeViews,
   verb: GuestRowOperation,
   guestIds: readonly string[],
 ): Promise<void> {
@@ -37,19 +37,19 @@ export async function operateGuests(
     const guest = model.guest(id) ?? (resource === undefined ? undefined : missingGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
-    const why = inapplicableReason(verb, guest);
-    if (why !== null)
+    const rejection = inapplicableReason(verb, guest);
+    if (rejection !== null)
       rejections.push(
         operationCommandMessages.notPossibleFor({
           operation: operationLabels[verb].title,
           guest: changeLabel(guest),
-          reason: why,
+          reason: rejection,
         }),
       );
     else byCluster.set(clusterId, [...(byCluster.get(clusterId) ?? []), guest]);
   }
   if (byCluster.size === 0)
-    throw new OperatorError(
+    throw new UserFacingError(
       rejections.length === 0
         ? operationCommandMessages.guestsNotFound()
         : [
@@ -61,13 +61,13 @@ export async function operateGuests(
     );
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
-      operateCluster(views, verb, clusterId, inRunOrder(verb, guests)),
+      runOnCluster(views, verb, clusterId, inRunOrder(verb, guests)),
     ),
   );
 }
 
-async function operateCluster(
-  views: WriteViews,
+async function runOnCluster(
+  views: ChangeViews,
   verb: GuestRowOperation,
   clusterId: string,
   guests: readonly Guest[],
@@ -77,7 +77,7 @@ async function operateCluster(
   if (entry === undefined) return;
   const name = clusterDisplayName(model, entry);
   const isHa = isHaOperation(verb);
-  const access = await accessCluster(
+  const access = await checkClusterAccess(
     views,
     clusterId,
     operationLabels[verb].title,
@@ -89,34 +89,34 @@ async function operateCluster(
   const { title } = operationLabels[verb];
   const subjects = guests.map(({ vmid, name }) => ({ verb, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa ? haOptionPrompts(model, clusterId)[verb] : createOptionsPrompt(verb);
-  if (prompt !== undefined) await requirePossible(access, title, subjects);
+  if (prompt !== undefined) await preflightSteps(access, title, subjects);
   const options =
     prompt === undefined ? {} : await runPrompt(() => prompt(active, [only, ...others]), connection.name);
   if (options === undefined) return;
-  const meaning = isHa
+  const effects = isHa
     ? haMeaning(model, clusterId, { verb, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
       verb === 'migrate'
       ? { stops: moveStops('migrate_with_ha', guests) }
       : {};
-  const question = operateConfirmation(verb, guests, name, protectionOf(clusterId), meaning);
+  const question = operateConfirmation(verb, guests, name, getProtection(clusterId), effects);
   const steps = subjects.map((subject) => ({ ...subject, options }));
   if (question !== null) {
-    await requirePossible(access, title, steps);
-    if (!(await confirmed(question))) return;
+    await preflightSteps(access, title, steps);
+    if (!(await requestConfirmation(question))) return;
   }
-  const operation: Operation = {
+  const request: RunRequest = {
     connection,
     cluster,
     steps,
     doing: operationLabels[verb].progressTitle,
-    whom:
+    targetLabel:
       guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
     isCancellable: guests.length > 1 || operationLabels[verb].isCancellable === true,
   };
-  await followOperation(views, {
-    ...operation,
-    report: (run, summary) => offerProtectedBackup(views, operation, run, summary),
+  await startAndTrackRun(views, {
+    ...request,
+    report: (run, summary) => offerProtectedBackup(views, request, run, summary),
   });
 }
 
@@ -125,17 +125,17 @@ async function operateCluster(
  * to `false` if no step failed for that reason.
  */
 async function offerProtectedBackup(
-  views: WriteViews,
-  operation: Operation,
+  views: ChangeViews,
+  request: RunRequest,
   { results }: IntentRun,
   summary: string,
 ): Promise<boolean> {
-  const steps = operation.steps
+  const steps = request.steps
     .filter((_step, index) => results[index]?.reason === 'backup_limit')
     .map((step) => ({ ...step, options: { ...step.options, protected: true } }));
   if (steps.length === 0) return false;
   if ((await showWarning(summary, operationCommandMessages.createProtectedBackup())) !== undefined)
-    await followOperation(views, { ...operation, steps });
+    await startAndTrackRun(views, { ...request, steps });
   return true;
 }
 
@@ -144,6 +144,6 @@ async function runPrompt<T>(prompt: () => Promise<T>, connectionName: string): P
   try {
     return await prompt();
   } catch (error) {
-    throw error instanceof OperatorError ? error : new OperatorError(intentSentence(error, connectionName));
+    throw error instanceof UserFacingError ? error : new UserFacingError(intentSentence(error, connectionName));
   }
 }

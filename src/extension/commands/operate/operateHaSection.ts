@@ -18,15 +18,15 @@ import {
   ruleOfDraft,
   ruleOptions,
 } from '../../../ui/operations/haSections.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { UserFacingError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
-import { accessCluster, confirmOnCluster } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
+import { checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { startAndTrackRun } from './followOperation.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
-import { promptForComment, promptForName, promptForNodes, promptForResources, pickOne } from './haSectionForms.ts';
+import { promptForComment, promptForName, promptForNodes, promptForResources, pickKey } from './haSectionForms.ts';
 import { chooseCluster } from './operateHaStack.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 
 /** Commands that create, change and delete HA rules and HA groups. */
 
@@ -52,8 +52,8 @@ interface Section {
 }
 
 /** Creates, changes or deletes an HA rule after showing its predicted effect. */
-export async function operateHaRule(
-  views: WriteViews,
+export async function runHaRuleOperation(
+  views: ChangeViews,
   verb: HaRuleOperation,
   argument: unknown,
   all: unknown,
@@ -62,21 +62,21 @@ export async function operateHaRule(
   const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
-  if (cluster.placementModel === 'groups') throw new OperatorError(haCommandMessages.rulesUnsupported());
-  if (!(await mayChange(views, clusterId, verb))) return;
+  if (cluster.placementModel === 'groups') throw new UserFacingError(haCommandMessages.rulesUnsupported());
+  if (!(await checkPreconditions(views, clusterId, verb))) return;
   const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
   const digest = rules[0]?.digest ?? null;
-  const drafted = (name: string, draft: RuleDraft): Section => ({
+  const toSection = (name: string, draft: RuleDraft): Section => ({
     name,
     options: { ...ruleOptions(draft, digest) },
     change: { rule: { name, record: ruleOfDraft(draft, cluster.key, name) } },
   });
   if (verb === 'create_ha_rule') {
-    const draft = await newRule(views, clusterId, rowIdsOf(argument, all));
+    const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, all));
     if (draft === undefined) return;
     const taken = rules.map(({ name }) => name);
-    const name = await promptForName('rule', taken, freeName(draft.kind, taken));
-    if (name !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
+    const name = await promptForName('rule', taken, unusedName(draft.kind, taken));
+    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
     return;
   }
   const rule = await chooseNamed(rules, model.rule(knownRecordId(model, argument) ?? ''), 'rule', describeRule);
@@ -89,41 +89,41 @@ export async function operateHaRule(
   }
   const current = draftOfRule(rule);
   if (current === null)
-    throw new OperatorError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
-  const draft = await changedRule(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
+    throw new UserFacingError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
+  const draft = await promptForRuleChange(views, clusterId, current);
+  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
 }
 
 /** @param rows the rows that the command was invoked on. Their guests are preselected. */
-async function newRule(
-  { services: { model } }: WriteViews,
+async function promptForNewRule(
+  { services: { model } }: ChangeViews,
   clusterId: string,
   rows: readonly string[],
 ): Promise<RuleDraft | undefined> {
-  const kind = await pickOne(ruleKinds, haCommandMessages.selectRuleType());
+  const kind = await pickKey(ruleKinds, haCommandMessages.selectRuleType());
   if (kind === undefined) return undefined;
-  const called = rows.flatMap(
+  const invokedOn = rows.flatMap(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
   );
-  const isAboutNodes = kind === 'prefer' || kind === 'only';
-  const resources = await promptForResources(model, clusterId, isAboutNodes ? 1 : 2, called);
+  const isNodeAffinity = kind === 'prefer' || kind === 'only';
+  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, invokedOn);
   if (resources === undefined) return undefined;
-  const nodes = isAboutNodes ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
+  const nodes = isNodeAffinity ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
   return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };
 }
 
-async function changedRule(
-  { services: { model } }: WriteViews,
+async function promptForRuleChange(
+  { services: { model } }: ChangeViews,
   clusterId: string,
   current: RuleDraft,
 ): Promise<RuleDraft | undefined> {
   const { kind, resources, nodes, isDisabled, comment } = current;
-  const isAboutNodes = kind === 'prefer' || kind === 'only';
+  const isNodeAffinity = kind === 'prefer' || kind === 'only';
   const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
-  const part = await pickOne(
+  const part = await pickKey(
     {
       resources: { label: haCommandMessages.editGuests(), description: resources.join(', ') },
-      ...(isAboutNodes
+      ...(isNodeAffinity
         ? { nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) } }
         : {}),
       kind: {
@@ -137,7 +137,7 @@ async function changedRule(
   );
   switch (part) {
     case 'resources': {
-      const chosen = await promptForResources(model, clusterId, isAboutNodes ? 1 : 2, resources);
+      const chosen = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, resources);
       return chosen === undefined ? undefined : { ...current, resources: chosen };
     }
     case 'nodes': {
@@ -158,16 +158,16 @@ async function changedRule(
 }
 
 /** Creates, changes or deletes an HA group after showing its predicted effect. */
-export async function operateHaGroup(views: WriteViews, verb: HaGroupOperation, argument: unknown): Promise<void> {
+export async function runHaGroupOperation(views: ChangeViews, verb: HaGroupOperation, argument: unknown): Promise<void> {
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, operationLabels[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
-  if (cluster.placementModel === 'rules') throw new OperatorError(haCommandMessages.groupsUnsupported());
-  if (!(await mayChange(views, clusterId, verb))) return;
+  if (cluster.placementModel === 'rules') throw new UserFacingError(haCommandMessages.groupsUnsupported());
+  if (!(await checkPreconditions(views, clusterId, verb))) return;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   const digest = groups[0]?.digest ?? null;
-  const drafted = (name: string, draft: GroupDraft): Section => ({
+  const toSection = (name: string, draft: GroupDraft): Section => ({
     name,
     options: { ...groupOptions(draft, digest) },
     change: { group: { name, record: groupOfDraft(draft, cluster.key, name) } },
@@ -176,16 +176,16 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupOperation, 
     const nodes = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes());
     if (nodes === undefined) return;
     const { prefer, only } = ruleKinds;
-    const kind = await pickOne({ prefer, only }, haCommandMessages.selectGroupRestriction());
+    const kind = await pickKey({ prefer, only }, haCommandMessages.selectGroupRestriction());
     if (kind === undefined) return;
     const taken = groups.map(({ name }) => name);
-    const name = await promptForName('group', taken, freeName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
+    const name = await promptForName('group', taken, unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
     const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
-    if (name !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
+    if (name !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
     return;
   }
-  const called = model.group(knownRecordId(model, argument) ?? '');
-  const group = await chooseNamed(groups, called, 'group', describeGroup);
+  const invokedOn = model.group(knownRecordId(model, argument) ?? '');
+  const group = await chooseNamed(groups, invokedOn, 'group', describeGroup);
   if (group === undefined) return;
   const { name } = group;
   if (verb === 'delete_ha_group') {
@@ -195,30 +195,30 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupOperation, 
   }
   const current = draftOfGroup(group);
   if (current === null)
-    throw new OperatorError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
-  const draft = await changedGroup(views, clusterId, current);
-  if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
+    throw new UserFacingError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
+  const draft = await promptForGroupChange(views, clusterId, current);
+  if (draft !== undefined) await sendSection(views, clusterId, verb, toSection(name, draft));
 }
 
 /** Checks the conditions that do not depend on user input, before the first prompt. */
-async function mayChange(
-  views: WriteViews,
+async function checkPreconditions(
+  views: ChangeViews,
   clusterId: string,
   verb: HaRuleOperation | HaGroupOperation,
 ): Promise<boolean> {
   const { title } = operationLabels[verb];
-  const access = await accessCluster(views, clusterId, title, 'manage_ha');
-  if (access !== null) await requirePossible(access, title, [{ verb, name: 'unnamed' }]);
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
+  if (access !== null) await preflightSteps(access, title, [{ verb, name: 'unnamed' }]);
   return access !== null;
 }
 
-async function changedGroup(
-  { services: { model } }: WriteViews,
+async function promptForGroupChange(
+  { services: { model } }: ChangeViews,
   clusterId: string,
   current: GroupDraft,
 ): Promise<GroupDraft | undefined> {
   const { nodes, isRestricted, hasFailback, comment } = current;
-  const part = await pickOne(
+  const part = await pickKey(
     {
       nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) },
       isRestricted: isRestricted ? ruleKinds.prefer : ruleKinds.only,
@@ -250,29 +250,29 @@ async function changedGroup(
 
 /** Shows the predicted effect of the change, and sends it after confirmation. */
 async function sendSection(
-  views: WriteViews,
+  views: ChangeViews,
   clusterId: string,
   verb: HaRuleOperation | HaGroupOperation,
   { name, options, change }: Section,
 ): Promise<void> {
   const { model } = views.services;
   const { title, progressTitle: doing } = operationLabels[verb];
-  const access = await accessCluster(views, clusterId, title, 'manage_ha');
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;
   const { lines } = outlookOf(model, clusterId, change, systemClock.now());
-  const where = plainText(clusterDisplayName(model, entry), 60);
+  const clusterName = plainText(clusterDisplayName(model, entry), 60);
   const confirmation = confirmations[verb];
   const target = confirmation.label({ name: plainText(name, 60) });
   const button = confirmation.button();
-  const question = { title: confirmation.title({ target, cluster: where }), lines };
+  const question = { title: confirmation.title({ target, cluster: clusterName }), lines };
   if ((await confirmOnCluster(views, clusterId, question, button)) !== button) return;
-  await followOperation(views, {
+  await startAndTrackRun(views, {
     connection: access.connection,
     cluster: access.cluster,
     steps: [{ verb, name, options }],
     doing,
-    whom: target,
+    targetLabel: target,
     isCancellable: false,
   });
 }
@@ -280,20 +280,20 @@ async function sendSection(
 /** Returns the rule or group that a command was invoked on, or prompts for one. */
 async function chooseNamed<Named extends HaRule | HaGroup>(
   known: readonly Named[],
-  called: Named | undefined,
+  invokedOn: Named | undefined,
   kind: 'rule' | 'group',
   describe: (record: Named) => string,
 ): Promise<Named | undefined> {
-  if (called !== undefined) return called;
+  if (invokedOn !== undefined) return invokedOn;
   if (known.length === 0)
-    throw new OperatorError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
+    throw new UserFacingError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
   const choices = Object.fromEntries(
     known.map((record) => [
       record.name,
       { label: plainText(record.name, 100), description: describe(record) },
     ]),
   );
-  const name = await pickOne(
+  const name = await pickKey(
     choices,
     kind === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
   );
@@ -301,7 +301,7 @@ async function chooseNamed<Named extends HaRule | HaGroup>(
 }
 
 /** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */
-function freeName(preferred: string, taken: readonly string[]): string {
+function unusedName(preferred: string, taken: readonly string[]): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? preferred : `${preferred}-${count}`;
     if (!taken.includes(name)) return name;

@@ -3,31 +3,31 @@ import type { HaStackOperation } from '../../../contract/operate/haVerbs.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { disarmLines, disarmModes } from '../../../ui/operations/haMeaning.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { chooseOne } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { showQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
-import { accessCluster, confirmOnCluster } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
+import { checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { startAndTrackRun } from './followOperation.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 
 /** Commands that arm and disarm HA on a cluster. */
 
 /** Returns the cluster of the row that a command was invoked on, or prompts for one. */
 export async function chooseCluster(
-  { services: { model } }: WriteViews,
+  { services: { model } }: ChangeViews,
   argument: unknown,
   title: string,
 ): Promise<string | undefined> {
-  const called = model.clusterIdOf(knownRecordId(model, argument) ?? '');
-  if (called !== undefined) return called;
+  const invokedOn = model.clusterIdOf(knownRecordId(model, argument) ?? '');
+  if (invokedOn !== undefined) return invokedOn;
   const entries = model.clusters().filter(({ record }) => record.mode === 'cluster');
   const [only, ...others] = entries;
-  if (only === undefined) throw new OperatorError(haCommandMessages.noHaCluster());
+  if (only === undefined) throw new UserFacingError(haCommandMessages.noHaCluster());
   if (others.length === 0) return only.id;
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     entries.map((entry) => ({ label: plainText(clusterDisplayName(model, entry), 60), id: entry.id })),
     { placeHolder: operationCommandMessages.selectCluster({ operation: title }) },
   );
@@ -35,7 +35,7 @@ export async function chooseCluster(
 }
 
 /** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
-export async function operateHaStack(views: WriteViews, verb: HaStackOperation, argument: unknown): Promise<void> {
+export async function runHaStackOperation(views: ChangeViews, verb: HaStackOperation, argument: unknown): Promise<void> {
   const { title, progressTitle: doing } = operationLabels[verb];
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, title);
@@ -44,13 +44,13 @@ export async function operateHaStack(views: WriteViews, verb: HaStackOperation, 
   const name = plainText(clusterDisplayName(model, entry), 60);
   const { fencing } = entry.record;
   if (fencing.state === 'notOffered')
-    throw new OperatorError(haCommandMessages.disarmUnsupported({ cluster: name }));
-  const access = await accessCluster(views, clusterId, title, 'manage_ha');
+    throw new UserFacingError(haCommandMessages.disarmUnsupported({ cluster: name }));
+  const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
   let options = {};
   if (verb === 'disarm_ha') {
-    await requirePossible(access, title, [{ verb }]);
+    await preflightSteps(access, title, [{ verb }]);
     const modes = Object.entries(disarmModes);
     const chosen = await confirmOnCluster(
       views,
@@ -62,12 +62,12 @@ export async function operateHaStack(views: WriteViews, verb: HaStackOperation, 
     if (mode === undefined) return;
     options = { mode };
   }
-  await followOperation(views, {
+  await startAndTrackRun(views, {
     connection,
     cluster,
     steps: [{ verb, options }],
     doing,
-    whom: haCommandMessages.stackLabel({ cluster: name }),
+    targetLabel: haCommandMessages.stackLabel({ cluster: name }),
     isCancellable: false,
   });
 }

@@ -8,44 +8,44 @@ import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { drainLines, drainSteps, leftoverLines, undecidedSteps } from '../../../ui/operations/drainWords.ts';
 import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showModal, showWarning } from '../../messages.ts';
-import { chooseSome } from '../../pick.ts';
-import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import { showMultiQuickPick } from '../../pick.ts';
+import { UserFacingError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
-import { accessCluster } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
+import { checkClusterAccess } from './clusterAccess.ts';
+import { startAndTrackRun } from './followOperation.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 import { openSshTerminal } from './sshTerminal.ts';
 
 /** Commands that reboot, shut down, wake and drain nodes, and that toggle their maintenance mode. */
 
 /** More parallel migrations would only compete for the same network. */
-export const movesAtOnce = 2;
-const wakesAtOnce = 10;
+export const maxConcurrentMigrations = 2;
+const maxConcurrentWakes = 10;
 /** VS Code truncates a notification after this many characters. */
 const maxNotificationLength = 1_000;
 
 /** Returns the node that a command was invoked on, or prompts for one, and checks access to its cluster. */
 export async function chooseNode(
-  views: WriteViews,
+  views: ChangeViews,
   argument: unknown,
   question: string,
   title: string,
   operation: NodeOperation | 'drain' = 'drain',
 ) {
   const { model } = views.services;
-  const called = knownRecordId(model, argument) ?? '';
+  const invokedOn = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(called) === undefined ? (await pickBySearch(model, 'is:node', question, operation))?.id : called;
+    model.node(invokedOn) === undefined ? (await pickBySearch(model, 'is:node', question, operation))?.id : invokedOn;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return undefined;
   const permission = operation === 'drain' ? 'operate_guests' : 'operate_nodes';
-  const access = await accessCluster(views, clusterId, title, permission);
+  const access = await checkClusterAccess(views, clusterId, title, permission);
   return access === null ? undefined : { ...access, node: node.name, clusterId };
 }
 
@@ -53,8 +53,8 @@ export async function chooseNode(
  * Reboots, shuts down or wakes a node. Operations that stop guests require the node's name as confirmation. Only
  * waking accepts several nodes.
  */
-export async function operateNode(
-  views: WriteViews,
+export async function runNodeOperation(
+  views: ChangeViews,
   verb: NodeOperation,
   argument: unknown,
   all: unknown,
@@ -64,7 +64,7 @@ export async function operateNode(
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
   if (stops !== null && selected.length > 1)
-    throw new OperatorError(operationCommandMessages.oneNodeAtATime({ operation: title }));
+    throw new UserFacingError(operationCommandMessages.oneNodeAtATime({ operation: title }));
   const chosen = await chooseNode(
     views,
     argument,
@@ -79,24 +79,24 @@ export async function operateNode(
   );
   const nodes = [...new Set([node, ...others])];
   if (stops !== null) {
-    await requirePossible(chosen, title, [{ verb, node, options: {} }]);
-    const meaning = nodeOffLines(views.services.model, clusterId, node, verb);
-    const isConfirmed = await confirmed({
+    await preflightSteps(chosen, title, [{ verb, node, options: {} }]);
+    const effects = nodeOffLines(views.services.model, clusterId, node, verb);
+    const isConfirmed = await requestConfirmation({
       kind: 'typed',
       title: `${title} ${node}`,
-      prompt: `${meaning.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
+      prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
       expected: node,
       mistake: operationCommandMessages.nodeNameMismatch(),
     });
     if (!isConfirmed) return;
   }
-  await followOperation(views, {
+  await startAndTrackRun(views, {
     connection,
     cluster,
     steps: nodes.map((name) => ({ verb, node: name })),
-    concurrency: Math.min(nodes.length, wakesAtOnce),
+    concurrency: Math.min(nodes.length, maxConcurrentWakes),
     doing,
-    whom:
+    targetLabel:
       nodes.length === 1
         ? operationCommandMessages.nodeLabel({ node })
         : operationCommandMessages.nodeCount({ count: nodes.length }),
@@ -105,7 +105,7 @@ export async function operateNode(
 }
 
 /** Shows the drain plan for a node. After confirmation, migrates the guests that can move and shuts down the rest. */
-export async function drainNode(views: WriteViews, argument: unknown): Promise<void> {
+export async function drainNode(views: ChangeViews, argument: unknown): Promise<void> {
   const chosen = await chooseNode(
     views,
     argument,
@@ -115,10 +115,10 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId, active } = chosen;
   const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
-    throw new OperatorError(intentSentence(error, connection.name));
+    throw new UserFacingError(intentSentence(error, connection.name));
   });
-  if (plan.steps.length === 0) throw new OperatorError(operationCommandMessages.nothingToDrain({ node }));
-  await requirePossible(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
+  if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
+  await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
   const undecided = undecidedSteps(plan);
   const [drain, terminal] = [
     operationCommandMessages.drainButton(),
@@ -132,11 +132,11 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
   );
   if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
-  const down = undecided.length === 0 ? [] : await chooseDown(node, undecided);
-  if (down === undefined) return;
-  const steps = drainSteps(plan, down);
+  const vmidsToShutDown = undecided.length === 0 ? [] : await pickGuestsToShutDown(node, undecided);
+  if (vmidsToShutDown === undefined) return;
+  const steps = drainSteps(plan, vmidsToShutDown);
   if (steps.length === 0) return;
-  const isConfirmed = await confirmed({
+  const isConfirmed = await requestConfirmation({
     kind: 'typed',
     title: operationCommandMessages.drainTitle({ node }),
     prompt: operationCommandMessages.typeNodeName({ node }),
@@ -144,13 +144,13 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     mistake: operationCommandMessages.nodeNameMismatch(),
   });
   if (!isConfirmed) return;
-  await followOperation(views, {
+  await startAndTrackRun(views, {
     connection,
     cluster,
     steps,
-    concurrency: movesAtOnce,
+    concurrency: maxConcurrentMigrations,
     doing: operationCommandMessages.draining(),
-    whom: operationCommandMessages.nodeLabel({ node }),
+    targetLabel: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
     drainNode: plan.node,
     async report(run, summary) {
@@ -171,7 +171,7 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
 
 /** Lists the guests that are still on the node after a drain, and offers ways to finish it. */
 async function offerRetry(
-  views: WriteViews,
+  views: ChangeViews,
   nodeId: string,
   plan: DrainPlan,
   summary: string,
@@ -190,7 +190,7 @@ async function offerRetry(
     ...(text.length > maxNotificationLength ? [all] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);
-  if (choice === terminal) await maintainNode(views, true, nodeId);
+  if (choice === terminal) await setNodeMaintenance(views, true, nodeId);
   if (choice === all) {
     const content = [summary, '', ...lines, ''].join('\n');
     await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content }));
@@ -198,8 +198,8 @@ async function offerRetry(
 }
 
 /** Prompts for the guests to shut down among those without a known target. Returns `undefined` if the user cancels. */
-async function chooseDown(node: string, undecided: readonly DrainStep[]): Promise<number[] | undefined> {
-  const chosen = await chooseSome(
+async function pickGuestsToShutDown(node: string, undecided: readonly DrainStep[]): Promise<number[] | undefined> {
+  const chosen = await showMultiQuickPick(
     undecided.map((step) => ({
       label: changeLabel(step),
       description: plainText(step.reason ?? '', 200),
@@ -214,20 +214,20 @@ async function chooseDown(node: string, undecided: readonly DrainStep[]): Promis
 }
 
 /** Enables or disables HA maintenance mode for a node. Proxmox supports this only in the node's shell. */
-export async function maintainNode(
-  { services }: WriteViews,
-  isOn: boolean,
+export async function setNodeMaintenance(
+  { services }: ChangeViews,
+  enable: boolean,
   argument: unknown,
 ): Promise<void> {
   const { model } = services;
-  const called = knownRecordId(model, argument) ?? '';
+  const invokedOn = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(called) === undefined
+    model.node(invokedOn) === undefined
       ? (await pickBySearch(model, 'is:node', operationCommandMessages.selectMaintenanceNode()))?.id
-      : called;
+      : invokedOn;
   if (id === undefined) return;
   const node = model.node(id);
-  if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(id), node.name, isOn);
+  if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(id), node.name, enable);
 }
 
 /** Opens a terminal with the `ha-manager` command that toggles maintenance mode. */
@@ -235,9 +235,9 @@ function openMaintenanceTerminal(
   model: FleetModel,
   clusterId: string | undefined,
   node: string,
-  isOn: boolean,
+  enable: boolean,
 ): void {
-  const args = ['ha-manager', 'crm-command', 'node-maintenance', isOn ? 'enable' : 'disable', node];
+  const args = ['ha-manager', 'crm-command', 'node-maintenance', enable ? 'enable' : 'disable', node];
   openSshTerminal(model, {
     clusterId,
     node,

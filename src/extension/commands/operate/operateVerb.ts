@@ -6,15 +6,15 @@ import { nodeOperations } from '../../../contract/operate/nodeVerbs.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { isHaOperation } from '../../../ui/operations/operateGate.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
-import { chooseOne } from '../../pick.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { chooseGuests } from '../chooseGuests.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
 export async function runOperationCommand(
-  views: WriteViews,
+  views: ChangeViews,
   operation: string,
   argument: unknown,
   all: unknown,
@@ -22,21 +22,21 @@ export async function runOperationCommand(
   if (isGuestOperation(operation) || isHaOperation(operation)) {
     const question = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
     const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, operation);
-    const meant = isGuestOperation(operation) ? await meantFor(views.services, operation, ids) : ids;
-    if (meant.length > 0) await (await import('./operateGuests.ts')).operateGuests(views, operation, meant);
-  } else if (isOf(nodeOperations, operation)) {
-    await (await import('./operateNode.ts')).operateNode(views, operation, argument, all);
-  } else if (isOf(haStackOperations, operation)) {
-    await (await import('./operateHaStack.ts')).operateHaStack(views, operation, argument);
-  } else if (isOf(haRuleOperations, operation)) {
-    await (await import('./operateHaSection.ts')).operateHaRule(views, operation, argument, all);
-  } else if (isOf(haGroupOperations, operation)) {
-    await (await import('./operateHaSection.ts')).operateHaGroup(views, operation, argument);
+    const targets = isGuestOperation(operation) ? await narrowTargets(views.services, operation, ids) : ids;
+    if (targets.length > 0) await (await import('./operateGuests.ts')).runGuestOperation(views, operation, targets);
+  } else if (isKeyOf(nodeOperations, operation)) {
+    await (await import('./operateNode.ts')).runNodeOperation(views, operation, argument, all);
+  } else if (isKeyOf(haStackOperations, operation)) {
+    await (await import('./operateHaStack.ts')).runHaStackOperation(views, operation, argument);
+  } else if (isKeyOf(haRuleOperations, operation)) {
+    await (await import('./operateHaSection.ts')).runHaRuleOperation(views, operation, argument, all);
+  } else if (isKeyOf(haGroupOperations, operation)) {
+    await (await import('./operateHaSection.ts')).runHaGroupOperation(views, operation, argument);
   }
 }
 
 /** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */
-async function meantFor(
+async function narrowTargets(
   { model }: Services,
   operation: GuestOperation,
   ids: readonly string[],
@@ -51,13 +51,13 @@ async function meantFor(
       sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
     return { id, sizeBytes, label: changeLabel(guest), description };
   });
-  const chosen = await chooseOne(
+  const chosen = await showQuickPick(
     rows.sort((a, b) => b.sizeBytes - a.sizeBytes),
     { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: oneAtATime }) },
   );
   return chosen === undefined ? [] : [chosen.id];
 }
 
-function isOf<Definitions extends object>(definitions: Definitions, operation: string): operation is Extract<keyof Definitions, string> {
+function isKeyOf<Definitions extends object>(definitions: Definitions, operation: string): operation is Extract<keyof Definitions, string> {
   return Object.hasOwn(definitions, operation);
 }

@@ -15,100 +15,100 @@ import {
   recoverLines,
   recoverSteps,
 } from '../../../ui/operations/recoverWords.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { confirmed } from '../../intent/typedConfirmation.ts';
+import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showModal } from '../../messages.ts';
-import { protectionOf } from '../../settings/protectionSetting.ts';
-import { OperatorError } from '../commandRegistry.ts';
-import { accessCluster, type ClusterAccess } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
+import { getProtection } from '../../settings/protectionSetting.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { checkClusterAccess, type ClusterAccess } from './clusterAccess.ts';
+import { startAndTrackRun } from './followOperation.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 
 /** The Recover from HA Error command. */
 
-interface InError {
+interface ResourceInError {
   readonly guest: Guest;
   readonly resource: HaResource;
 }
 
-const atOnce = 4;
+const maxConcurrentRequests = 4;
 
 /**
  * Clears HA's error state. Shows what failed and the task's log, then disables each resource, waits, and starts it again.
  *
  * @param guestIds guests of one cluster. Those that are not in the error state are skipped.
  */
-export async function recoverResources(views: WriteViews, guestIds: readonly string[]): Promise<void> {
+export async function recoverResources(views: ChangeViews, guestIds: readonly string[]): Promise<void> {
   const { model } = views.services;
   const [clusterId] = guestIds.flatMap((id) => model.clusterIdOf(id) ?? []);
   const found = guestIds
     .filter((id) => model.clusterIdOf(id) === clusterId)
-    .flatMap((id) => inError(model, id) ?? []);
+    .flatMap((id) => findResourceInError(model, id) ?? []);
   const [first] = found;
   if (first === undefined || clusterId === undefined)
-    throw new OperatorError(nothingToRecover(guestIds.flatMap((id) => model.resource(id) ?? [])));
-  const access = await accessCluster(views, clusterId, haCommandMessages.recover(), 'manage_ha');
+    throw new UserFacingError(nothingToRecover(guestIds.flatMap((id) => model.resource(id) ?? [])));
+  const access = await checkClusterAccess(views, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
   const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
-  await requirePossible(access, haCommandMessages.recover(), disabling);
-  const failed = await whatFailed(access, found).catch((error: unknown) => {
-    throw new OperatorError(intentSentence(error, connection.name));
+  await preflightSteps(access, haCommandMessages.recover(), disabling);
+  const failed = await fetchFailureDetails(access, found).catch((error: unknown) => {
+    throw new UserFacingError(intentSentence(error, connection.name));
   });
-  const whom =
+  const targetLabel =
     found.length === 1
       ? changeLabel(first.guest)
       : operationCommandMessages.guestCount({ count: found.length });
   const task = failed.find((one) => one.task !== null)?.task ?? null;
   const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
   const choice = await showModal(
-    haCommandMessages.recoverQuestion({ guests: whom }),
+    haCommandMessages.recoverQuestion({ guests: targetLabel }),
     recoverLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
     recover,
     ...(task === null ? [] : [openLog]),
   );
   if (choice === openLog && task !== null)
     await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAddressOf(clusterId, task.upid));
-  if (choice !== recover || !(await mayStop(views, clusterId, found))) return;
+  if (choice !== recover || !(await confirmShutdown(views, clusterId, found))) return;
   // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
-  const left = found.filter(({ guest }) => inError(model, model.guestId(clusterId, guest.vmid)) !== null);
-  if (left.length === 0) throw new OperatorError(haCommandMessages.alreadyRecovered({ guests: whom }));
-  await followOperation(views, {
+  const stillInError = found.filter(({ guest }) => findResourceInError(model, model.guestId(clusterId, guest.vmid)) !== null);
+  if (stillInError.length === 0) throw new UserFacingError(haCommandMessages.alreadyRecovered({ guests: targetLabel }));
+  await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: left.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
+    steps: stillInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
     doing: haCommandMessages.recovering(),
-    whom,
+    targetLabel,
     isCancellable: found.length > 1,
   });
 }
 
-function inError(model: FleetModel, guestId: string): InError | null {
+function findResourceInError(model: FleetModel, guestId: string): ResourceInError | null {
   const guest = model.guest(guestId);
   const resource = model.resource(model.resourceIdOf(guestId) ?? '');
   return guest === undefined || resource?.state !== 'error' ? null : { guest, resource };
 }
 
 /** On a protected cluster, asks for confirmation before shutting down guests that are running despite the error. */
-async function mayStop(views: WriteViews, clusterId: string, found: readonly InError[]): Promise<boolean> {
+async function confirmShutdown(views: ChangeViews, clusterId: string, found: readonly ResourceInError[]): Promise<boolean> {
   const { model } = views.services;
   const entry = model.clusterEntry(clusterId);
-  const level = protectionOf(clusterId);
+  const level = getProtection(clusterId);
   const running = found.map(({ guest }) => guest).filter(({ status }) => status === 'running');
   if (running.length === 0 || level !== 'protected' || entry === undefined) return true;
   const question = operateConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
-  return question === null || confirmed(question);
+  return question === null || requestConfirmation(question);
 }
 
-async function whatFailed(
+async function fetchFailureDetails(
   { active, cluster }: ClusterAccess,
-  found: readonly InError[],
+  found: readonly ResourceInError[],
 ): Promise<FailedResource[]> {
   const failed: FailedResource[] = [];
-  await forEachBounded(found, atOnce, async ({ guest, resource }) => {
+  await forEachBounded(found, maxConcurrentRequests, async ({ guest, resource }) => {
     const { tasks } = await active.connection.guestDetail(cluster, guest.vmid, 'hour');
     const task = failedTask(tasks);
     // The log is optional, because the task's status already contains the error.

@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import { maxCheckedSteps, type OperateStep } from '../../../contract/operate/operateRoutes.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import type { ClusterAccess } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
@@ -10,7 +10,7 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
  *
  * @param title the operation's title, such as "Shut Down".
  */
-export async function requirePossible(
+export async function preflightSteps(
   { active, cluster }: ClusterAccess,
   title: string,
   steps: readonly OperateStep[],
@@ -19,7 +19,7 @@ export async function requirePossible(
   const results = await active.intent.checkSteps(cluster, steps).catch(() => []);
   const [first] = results;
   if (first !== undefined && results.every(({ verdict }) => verdict === 'refused'))
-    throw new OperatorError(
+    throw new UserFacingError(
       operationCommandMessages.notPossible({
         operation: title,
         reason: plainText(first.message ?? operationCommandMessages.rejectedByAggregator(), 400),

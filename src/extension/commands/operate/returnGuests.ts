@@ -4,15 +4,15 @@ import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
 import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnWords.ts';
-import type { WriteViews } from '../../deletion/writeViews.ts';
+import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { showModal } from '../../messages.ts';
-import { chooseSome } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { showMultiQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { confirmOnCluster, type ClusterAccess } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
-import { chooseNode, maintainNode, movesAtOnce } from './operateNode.ts';
+import { startAndTrackRun } from './followOperation.ts';
+import { chooseNode, setNodeMaintenance, maxConcurrentMigrations } from './operateNode.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { requirePossible } from './requirePossible.ts';
+import { preflightSteps } from './requirePossible.ts';
 
 /** The Bring Guests Back command, which reverses a drain. */
 
@@ -24,7 +24,7 @@ const maxPages = 10;
 const guestListLagS = 30;
 
 /** Brings back every guest that left a node and has not returned. */
-export async function returnGuests(views: WriteViews, argument: unknown): Promise<void> {
+export async function returnGuests(views: ChangeViews, argument: unknown): Promise<void> {
   const chosen = await chooseNode(
     views,
     argument,
@@ -40,33 +40,33 @@ export async function returnGuests(views: WriteViews, argument: unknown): Promis
     node,
     knownGuests(model, clusterId, connection.id),
   );
-  if (all.length === 0) throw new OperatorError(operationCommandMessages.nothingToReturn({ node }));
+  if (all.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
   if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
     const choice = await showModal(
       operationCommandMessages.stillInMaintenance({ node }),
       operationCommandMessages.stillInMaintenanceDetail(),
       operationCommandMessages.openMaintenanceTerminal(),
     );
-    if (choice !== undefined) await maintainNode(views, false, model.nodeId(clusterId, node));
+    if (choice !== undefined) await setNodeMaintenance(views, false, model.nodeId(clusterId, node));
     return;
   }
-  await requirePossible(chosen, operationCommandMessages.returnOperation(), all);
+  await preflightSteps(chosen, operationCommandMessages.returnOperation(), all);
   const steps = await confirmSteps(views, clusterId, node, all);
   if (steps.length === 0) return;
-  await followOperation(views, {
+  await startAndTrackRun(views, {
     connection,
     cluster,
     steps,
-    concurrency: movesAtOnce,
+    concurrency: maxConcurrentMigrations,
     doing: operationCommandMessages.returning(),
-    whom: operationCommandMessages.nodeLabel({ node }),
+    targetLabel: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
   });
 }
 
 /** Returns the steps that the user confirmed, or an empty list if the user cancels. */
 async function confirmSteps(
-  views: WriteViews,
+  views: ChangeViews,
   clusterId: string,
   node: string,
   steps: readonly OperateStep[],
@@ -85,7 +85,7 @@ async function confirmSteps(
     ...(steps.length > 1 ? [choose] : []),
   );
   if (choice !== choose) return choice === confirm ? steps : [];
-  const picked = await chooseSome(
+  const picked = await showMultiQuickPick(
     steps.map((step) => ({ label: stepLabel(step), description: step.verb, picked: true, step })),
     { title, placeHolder: operationCommandMessages.deselectGuests() },
   );
@@ -109,7 +109,7 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
       if (before === null) break;
     }
   } catch (error) {
-    throw new OperatorError(intentSentence(error, connection.name));
+    throw new UserFacingError(intentSentence(error, connection.name));
   }
   return runs;
 }

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { sshCommand } from '../../../ui/operations/sshCommand.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Opens a terminal with a prepared `ssh` command, for actions that the Proxmox API does not offer. */
@@ -23,7 +23,7 @@ export function openSshTerminal(
   const known = clusterId === undefined ? undefined : model.node(model.nodeId(clusterId, node));
   const command = sshCommand({ name: node, ip: known?.ip ?? null }, args);
   if (command === null)
-    throw new OperatorError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
+    throw new UserFacingError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
   const terminal = vscode.window.createTerminal({ name: terminalName });
   terminal.show();
   terminal.sendText(command, false);

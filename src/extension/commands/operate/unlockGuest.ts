@@ -3,7 +3,7 @@ import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { lockReason } from '../../../ui/operations/lockReason.ts';
 import { showModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { openSshTerminal } from './sshTerminal.ts';
 
@@ -14,10 +14,10 @@ import { openSshTerminal } from './sshTerminal.ts';
 export async function unlockGuest({ model }: Services, guestId: string): Promise<void> {
   const guest = model.guest(guestId);
   if (guest === undefined || guest.node === null)
-    throw new OperatorError(operationCommandMessages.unlockNodeUnknown());
+    throw new UserFacingError(operationCommandMessages.unlockNodeUnknown());
   const { lock, kind, vmid, node } = guest;
   if (lock === null)
-    throw new OperatorError(operationCommandMessages.notLocked({ guest: changeLabel(guest) }));
+    throw new UserFacingError(operationCommandMessages.notLocked({ guest: changeLabel(guest) }));
   const button = operationCommandMessages.openTerminal();
   const chosen = await showModal(
     operationCommandMessages.locked({ guest: changeLabel(guest), lock: plainText(lock, 40) }),

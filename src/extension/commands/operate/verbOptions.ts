@@ -6,8 +6,8 @@ import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import { promptForText } from '../../messages.ts';
-import { chooseName, chooseOne, chooseSome } from '../../pick.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { pickName, showQuickPick, showMultiQuickPick } from '../../pick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Prompts for the options of a guest operation, based on the operation's definition. */
@@ -26,69 +26,69 @@ export function createOptionsPrompt(operation: GuestOperation, title = declarati
   const { options: takes, defaultOptions: suggested } = declarationOf(operation);
   return async (active, guests) => {
     const [first] = guests;
-    const begun: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
-    const given: Record<string, unknown> = {};
+    const initial: Readonly<Record<string, unknown>> = { ...suggested?.(first, new Date(systemClock.now())) };
+    const values: Record<string, unknown> = {};
     for (const [name, option] of Object.entries(takes)) {
       if (option.isOptional === true) continue;
       const value = await promptForOption(option, {
         title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
-        begun: String(begun[name] ?? ''),
-        list: () => listed(active, first, { operation, option: name, given }),
+        initial: String(initial[name] ?? ''),
+        list: () => fetchChoices(active, first, { operation, option: name, values }),
       });
       if (value === undefined) return undefined;
-      given[name] = value;
+      values[name] = value;
     }
-    return given;
+    return values;
   };
 }
 
 interface Question {
   readonly title: string;
   /** The prefilled text. */
-  readonly begun: string;
+  readonly initial: string;
   /** Fetches the available choices from the aggregator. */
   readonly list: () => Promise<readonly OptionRow[]>;
 }
 
-async function promptForOption(option: OptionDeclaration, { title, begun, list }: Question): Promise<unknown> {
+async function promptForOption(option: OptionDeclaration, { title, initial, list }: Question): Promise<unknown> {
   const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
     case 'text': {
-      if (option.isListed === true) return chooseListed(await list(), pickOptions, option.autoSelectsOnlyChoice === true);
+      if (option.isListed === true) return pickFromChoices(await list(), pickOptions, option.autoSelectsOnlyChoice === true);
       const text = await promptForText({
         title,
         prompt: option.description,
-        value: begun,
+        value: initial,
         validateInput: (typed) => validateText(option, typed.trim()),
       });
       return text?.trim();
     }
     case 'texts': {
       const rows = await list();
-      const chosen = await chooseSome(
+      const chosen = await showMultiQuickPick(
         rows.map((row) => ({ ...row, picked: true })),
         pickOptions,
       );
       return chosen === undefined || chosen.length === 0 ? undefined : chosen.map(({ value }) => value);
     }
     case 'word':
-      return chooseName(option.values, pickOptions);
+      return pickName(option.values, pickOptions);
     case 'flag': {
-      const chosen = await chooseName([operationCommandMessages.yes(), operationCommandMessages.no()], pickOptions);
+      const chosen = await pickName([operationCommandMessages.yes(), operationCommandMessages.no()], pickOptions);
       return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();
     }
   }
 }
 
-async function chooseListed(
+async function pickFromChoices(
   rows: readonly OptionRow[],
   pickOptions: { readonly title: string; readonly placeHolder: string },
   isClearAlone: boolean,
 ): Promise<string | undefined> {
   const [only, ...others] = rows;
-  const chosen = isClearAlone && others.length === 0 ? only : await chooseOne(rows, pickOptions);
+  const chosen = isClearAlone && others.length === 0 ? only : await showQuickPick(rows, pickOptions);
   if (chosen !== undefined && chosen.blocker !== null)
-    throw new OperatorError(
+    throw new UserFacingError(
       operationCommandMessages.choiceUnavailable({
         operation: pickOptions.title,
         choice: chosen.label,
@@ -99,15 +99,15 @@ async function chooseListed(
 }
 
 /** Fetches the choices for an option, given the text options that were entered before it. */
-async function listed(
+async function fetchChoices(
   { intent }: ActiveConnection,
   guest: Guest,
-  { operation, option, given }: { readonly operation: GuestOperation; readonly option: string; readonly given: object },
+  { operation, option, values }: { readonly operation: GuestOperation; readonly option: string; readonly values: object },
 ): Promise<readonly OptionRow[]> {
-  const texts = Object.entries(given).filter(
+  const texts = Object.entries(values).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
   const { obstacle, choices } = await intent.optionChoices(guest, operation, option, Object.fromEntries(texts));
-  if (obstacle !== null) throw new OperatorError(`${changeLabel(guest)}: ${obstacle}`);
+  if (obstacle !== null) throw new UserFacingError(`${changeLabel(guest)}: ${obstacle}`);
   return optionRows(choices);
 }

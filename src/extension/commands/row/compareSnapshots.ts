@@ -6,12 +6,12 @@ import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { sideName } from '../../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../deletion/writeFeature.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { snapshotUri } from '../../snapshots/snapshotDocument.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** The Compare Snapshots command. */
@@ -29,17 +29,17 @@ export function snapshotOf(argument: unknown): string | undefined {
  */
 export async function compareSnapshots(
   { model, registry }: Services,
-  write: WriteFeature,
+  write: ChangesFeature,
   guestId: string,
   snapshotName: string | undefined,
 ): Promise<void> {
   const guest = model.guest(guestId);
   const active = registry.active.get(parseFleetId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
-    throw new OperatorError(extensionMessages.guestConnectionDisabled());
+    throw new UserFacingError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;
-  const who = changeLabel(guest);
-  const sides = snapshotName === undefined ? await pickSides(active.connection, guest, who) : [snapshotName, null];
+  const guestName = changeLabel(guest);
+  const sides = snapshotName === undefined ? await pickSides(active.connection, guest, guestName) : [snapshotName, null];
   if (sides === undefined) return;
   const [left, right] = sides.map((snapshot) => ({
     connectionId: active.setting.id,
@@ -50,11 +50,11 @@ export async function compareSnapshots(
   if (left === undefined || right === undefined) return;
   const uris = [snapshotUri(left), snapshotUri(right)];
   // Reload any documents that are already open.
-  for (const uri of uris) write.renew(uri);
+  for (const uri of uris) write.refreshDocument(uri);
   await vscode.commands.executeCommand(
     'vscode.diff',
     ...uris,
-    `${who}: ${sideName(left)} ↔ ${sideName(right)}`,
+    `${guestName}: ${sideName(left)} ↔ ${sideName(right)}`,
     { preview: true },
   );
 }
@@ -63,16 +63,16 @@ export async function compareSnapshots(
 async function pickSides(
   connection: ActiveConnection['connection'],
   { cluster, vmid }: Guest,
-  who: string,
+  guestName: string,
 ): Promise<readonly (string | null)[] | undefined> {
   const { snapshots, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
-  if (snapshots === null) throw new OperatorError(editorCommandMessages.snapshotsNotReported({ guest: who }));
+  if (snapshots === null) throw new UserFacingError(editorCommandMessages.snapshotsNotReported({ guest: guestName }));
   const choices = snapshotChoices(snapshots, serverTimeMs).map(({ detail: _loss, ...choice }) => choice);
   const [only] = choices;
-  if (only === undefined) throw new OperatorError(editorCommandMessages.noSnapshotsToCompare({ guest: who }));
+  if (only === undefined) throw new UserFacingError(editorCommandMessages.noSnapshotsToCompare({ guest: guestName }));
   if (choices.length === 1) return [only.name, null];
-  const pick = (placeHolder: string, items: readonly Side[]) => chooseOne(items, { placeHolder });
-  const first = await pick(editorCommandMessages.selectFirstSnapshot({ guest: who }), choices);
+  const pick = (placeHolder: string, items: readonly Side[]) => showQuickPick(items, { placeHolder });
+  const first = await pick(editorCommandMessages.selectFirstSnapshot({ guest: guestName }), choices);
   if (first === undefined) return undefined;
   const now = {
     label: editorCommandMessages.currentConfigLabel(),

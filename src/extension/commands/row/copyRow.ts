@@ -6,17 +6,17 @@ import { rowIdsOf } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickClusterId } from '../pickRow.ts';
 
-export type CopyForm = 'id' | 'name' | 'markdown' | 'json';
+export type CopyFormat = 'id' | 'name' | 'markdown' | 'json';
 
 /** Copies the selected rows to the clipboard, as one line or one JSON document each. */
 export async function copyRows(
   services: Services,
-  form: CopyForm,
+  format: CopyFormat,
   argument: unknown,
   all: unknown,
 ): Promise<void> {
   const texts = rowIdsOf(argument, all)
-    .map((rowId) => textOf(services, form, rowId))
+    .map((rowId) => textOf(services, format, rowId))
     .filter((text) => text !== null);
   if (texts.length > 0) await vscode.env.clipboard.writeText(texts.join('\n'));
 }
@@ -28,9 +28,9 @@ export async function copyClusterSummary(services: Services, argument: unknown):
   if (summary !== null) await vscode.env.clipboard.writeText(summary);
 }
 
-function textOf(services: Services, form: CopyForm, rowId: string): string | null {
+function textOf(services: Services, format: CopyFormat, rowId: string): string | null {
   const { model } = services;
-  switch (form) {
+  switch (format) {
     case 'id':
       return copyId(model, rowId);
     case 'name':

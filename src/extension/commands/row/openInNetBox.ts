@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 
@@ -14,6 +14,6 @@ export async function openInNetBox(views: NetBoxViews, argument: unknown): Promi
   const id = guest === undefined || clusterId === undefined ? recordId : model.guestId(clusterId, guest.vmid);
   if ((model.netbox(id)?.object ?? null) === null) await views.poller.refreshObjects();
   const object = model.netbox(id)?.object ?? null;
-  if (object === null) throw new OperatorError(editorCommandMessages.notInNetBox());
+  if (object === null) throw new UserFacingError(editorCommandMessages.notInNetBox());
   await vscode.env.openExternal(vscode.Uri.parse(object.url, true));
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { hasInterface, proxmoxUrl } from '../../../ui/proxmoxUrl.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
@@ -13,8 +13,8 @@ export async function openInProxmox(services: Services, argument: unknown): Prom
     (await pickBySearch(services.model, 'is:console', editorCommandMessages.selectObjectForProxmox()))?.id;
   if (id === undefined) return;
   if (!hasInterface(services.model, id))
-    throw new OperatorError(editorCommandMessages.simulatedHasNoProxmox());
+    throw new UserFacingError(editorCommandMessages.simulatedHasNoProxmox());
   const url = proxmoxUrl(services.model, id);
-  if (url === null) throw new OperatorError(editorCommandMessages.proxmoxAddressUnknown());
+  if (url === null) throw new UserFacingError(editorCommandMessages.proxmoxAddressUnknown());
   await vscode.env.openExternal(vscode.Uri.parse(url, true));
 }

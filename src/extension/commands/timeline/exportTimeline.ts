@@ -7,9 +7,9 @@ import { formatFleetError } from '../../../domain/text/errorText.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import { chosenConnections } from '../../../ui/timeline/feedSources.ts';
 import { rangeMs, type TimelineChoice, timelineChoiceSchema } from '../../../ui/timeline/timelineChoice.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickClusterId } from '../pickRow.ts';
 import { saveExport } from '../saveExport.ts';
@@ -23,13 +23,13 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
   const pageChoice = timelineChoiceSchema.safeParse(argument);
   const choice = pageChoice.success ? pageChoice.data : await wholeCluster(services, argument);
   if (choice === null) return;
-  if (choice.kinds.length === 0) throw new OperatorError(editorCommandMessages.noEventTypes());
+  if (choice.kinds.length === 0) throw new UserFacingError(editorCommandMessages.noEventTypes());
   const chosen = chosenConnections(model, choice);
   const picked =
     chosen.length < 2
       ? chosen[0]
       : (
-          await chooseOne(
+          await showQuickPick(
             chosen.map((each) => ({ label: plainText(each.connection.name, 60), each })),
             { placeHolder: editorCommandMessages.selectTimelineServer() },
           )
@@ -68,6 +68,6 @@ async function readOrExplain(connectionName: string, read: () => Promise<string>
   try {
     return await read();
   } catch (error) {
-    throw new OperatorError(formatFleetError(toFleetError(error), { connectionName }));
+    throw new UserFacingError(formatFleetError(toFleetError(error), { connectionName }));
   }
 }

@@ -1,12 +1,12 @@
 import { aboutTimeline } from '../../../ui/timeline/timelinePage.ts';
 import type { Services } from '../../services.ts';
-import type { ConsolePages } from '../../webviews/consolePages.ts';
+import type { PageManager } from '../../webviews/consolePages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 
 /** Opens the timeline of the cluster or guest that the command was invoked on, or otherwise of all clusters. */
 export async function openTimeline(
   { model }: Services,
-  pages: ConsolePages,
+  pages: PageManager,
   argument: unknown,
 ): Promise<void> {
   const id = knownRecordId(model, argument);

@@ -3,7 +3,7 @@ import { isNotOffered } from '../../../client/contractCalls.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
-import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import type { ChangesFeature } from '../../deletion/writeFeature.ts';
 import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
@@ -16,7 +16,7 @@ import { editorCommandMessages } from '../editorCommandMessages.ts';
  */
 export async function acknowledgeAlarm(
   services: Services,
-  write: WriteFeature,
+  write: ChangesFeature,
   alarmId: unknown,
 ): Promise<void> {
   const { alarms } = services.model;
@@ -26,13 +26,13 @@ export async function acknowledgeAlarm(
     void showInfo(editorCommandMessages.noAlarmToAcknowledge());
     return;
   }
-  if (await isShared(services, alarm)) return;
+  if (await tryShareAcknowledgement(services, alarm)) return;
   const me = (await write.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
   alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), systemClock.now());
 }
 
 /** Stores the acknowledgment on the aggregator. Returns `false` if that is unsupported or fails. */
-async function isShared({ model, registry, logger }: Services, alarm: Alarm): Promise<boolean> {
+async function tryShareAcknowledgement({ model, registry, logger }: Services, alarm: Alarm): Promise<boolean> {
   const cluster = alarm.clusterId === null ? undefined : model.cluster(alarm.clusterId);
   const server = registry.active.get(alarm.connectionId);
   if (cluster === undefined || server?.connection.state.kind !== 'live') return false;

@@ -6,29 +6,29 @@ import {
   parseGuestGrouping,
 } from '../../../ui/tree/guestGrouping.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { chooseOne } from '../../pick.ts';
+import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Commands that change how the Clusters view groups guests. */
 
-const memoryKey = 'proxbox.guestGrouping';
+const stateKey = 'proxbox.guestGrouping';
 
 /** Restores this window's last guest grouping. */
 export function restoreGuestGrouping(services: Services): void {
-  show(services, parseGuestGrouping(services.windowState.get<unknown>(memoryKey)));
+  show(services, parseGuestGrouping(services.windowState.get<unknown>(stateKey)));
 }
 
 /** Sets the guest grouping and saves it for this window. */
 export async function groupGuests(services: Services, grouping: GuestGrouping): Promise<void> {
   show(services, grouping);
-  await services.windowState.update(memoryKey, grouping);
+  await services.windowState.update(stateKey, grouping);
 }
 
 /** Prompts for a guest grouping. */
 export async function pickGuestGrouping(services: Services): Promise<void> {
   const current = services.tree.guestGrouping;
-  const picked = await chooseOne(
+  const picked = await showQuickPick(
     guestGroupings.map((grouping) => ({
       grouping,
       label: guestGroupingLabels[grouping],

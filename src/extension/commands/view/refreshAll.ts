@@ -3,7 +3,7 @@ import { toFleetError } from '../../../client/clientError.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import type { Services } from '../../services.ts';
-import { OperatorError } from '../commandRegistry.ts';
+import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /** Refreshes all connections, and reports any failures in a single message. Failed connections keep their last data. */
@@ -26,5 +26,5 @@ export async function refreshAll(services: Services): Promise<void> {
     ),
   );
   const errors = failures.filter((failure) => failure !== null);
-  if (errors.length > 0) throw new OperatorError(errors.join(' '));
+  if (errors.length > 0) throw new UserFacingError(errors.join(' '));
 }
