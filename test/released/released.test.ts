@@ -8,7 +8,7 @@ import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
 import { deletionRequestSchema } from '../../src/contract/intent/deletionRequest.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
-import { readIntent } from '../../src/ui/documents/readIntent.ts';
+import { parseIntent } from '../../src/ui/documents/readIntent.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
 import { breakingChanges } from './brokenPromises.ts';
@@ -213,7 +213,7 @@ for (const version of versions) {
       assert.ok(examples.length >= 2);
       for (const name of examples) {
         if (name.includes('.proxbox-intent.'))
-          assert.deepEqual(readIntent(read(name), 'yaml').findings, [], name);
+          assert.deepEqual(parseIntent(read(name), 'yaml').findings, [], name);
         else assert.ok(resolveConfig(parseConfigText(read(name)), secrets).clusters.length > 0, name);
       }
     });

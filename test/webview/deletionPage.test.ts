@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { deletionComparisonSchema } from '../../src/contract/intent/deletionRequest.ts';
-import { type DeletionFacts, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
+import { type DeletionPageInput, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -19,7 +19,7 @@ describe('page of a deletion request in a browser', function () {
   });
   after(() => shown.close());
 
-  const post = (fields: Partial<DeletionFacts> = {}) =>
+  const post = (fields: Partial<DeletionPageInput> = {}) =>
     shown.show(
       deletionContent({
         requestId: 42,

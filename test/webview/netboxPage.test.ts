@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
-import { differenceOfAllKinds, openBench, type PageBench } from '../unit/ui/netbox/pageBench.ts';
+import { differenceOfAllKinds, openFixture, type PageFixture } from '../unit/ui/netbox/pageBench.ts';
 import { assertLayoutAndAccessibility } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -9,11 +9,11 @@ const hostile = '<img src=x onerror="window.hacked=1">';
 describe('NetBox differences page in a browser', function () {
   this.timeout(60_000);
   let shown: PageHarness;
-  let bench: PageBench;
+  let bench: PageFixture;
 
   before(async () => {
     shown = await openPage();
-    bench = await openBench(() => ({
+    bench = await openFixture(() => ({
       ...differenceOfAllKinds,
       remarks: [hostile],
       failed: [{ object: hostile, cluster: null, why: hostile }],

@@ -68,7 +68,7 @@ describe('plan page', function () {
 
   it('lists blocked changes first and shows why Apply is disabled', async () => {
     opened.port.planReply = mixed();
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await post();
     assert.deepEqual(
       (await texts('details h2')).map((title) => title.trim()),
@@ -91,7 +91,7 @@ describe('plan page', function () {
 
   it('escapes markup in names and has no CSP violations', async () => {
     opened.port.planReply = mixed();
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await post();
     assert.match(await text('#blocked'), /<img src=x/);
     assert.equal(await shown.page.locator('main img').count(), 0);
@@ -100,7 +100,7 @@ describe('plan page', function () {
   });
 
   it('counts down to expiration, and sends Apply to the extension', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await post();
     assert.match(await text('[role=timer]'), /^(?:5m|4m \d+s)$/);
     await shown.page
@@ -110,7 +110,7 @@ describe('plan page', function () {
   });
 
   it("opens a row's diff and source line with the keyboard", async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await post();
     await shown.page
       .getByRole('link', {
@@ -129,7 +129,7 @@ describe('plan page', function () {
   });
 
   it("shows the run in the plan's order, and can cancel the remaining changes", async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await opened.session.apply();
     const items = buildRun(['succeeded', 'running', 'queued']).results;
     for (const item of items) opened.port.handlers?.onItem(item);
@@ -162,14 +162,14 @@ describe('plan page', function () {
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width`, async () => {
       opened.port.planReply = mixed();
-      await opened.session.makePlan();
+      await opened.session.createPlan();
       await post();
       await assertLayoutAndAccessibility(shown, 'plan', theme);
     });
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`is accessible in ${theme} at every width while it shows a run`, async () => {
-      await opened.session.makePlan();
+      await opened.session.createPlan();
       await opened.session.apply();
       const over = { state: 'done', overall: 'partial' } as const;
       opened.port.handlers?.onRun(buildRun(['succeeded', 'failed', 'delete-pending-approval'], over));

@@ -4,10 +4,10 @@ import { haResourceStateMessages } from '../../src/domain/states/haResourceState
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { ListedTable } from '../../src/ui/table/listedTable.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { eventTable, type TimelineFacts } from '../../src/ui/timeline/eventTable.ts';
+import { eventTable, type TimelineInput } from '../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../src/ui/timeline/feedSources.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
-import { rangeMs, type TimelineChoice } from '../../src/ui/timeline/timelineChoice.ts';
+import { rangeMs, type TimelineFilter } from '../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../src/ui/timeline/timelineFeed.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
@@ -90,17 +90,17 @@ describe('timeline page in a browser', function () {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
   });
 
-  const choice: TimelineChoice = {
+  const choice: TimelineFilter = {
     cluster: 'cluster:demo.prod',
     guest: null,
     kinds: fleetEventKinds,
     range: 'sixHours',
   };
-  let facts: TimelineFacts;
+  let facts: TimelineInput;
   const table = new ListedTable(() => eventTable(facts));
   const post = async (
     events: readonly FleetEvent[] = failoverEvents,
-    over: Partial<TimelineChoice> = {},
+    over: Partial<TimelineFilter> = {},
     next: string | null = null,
   ): Promise<void> => {
     const chosen = { ...choice, ...over };
@@ -108,7 +108,7 @@ describe('timeline page in a browser', function () {
     only(bench).timeline = async () => buildEvents(events, { next });
     const feed = new TimelineFeed(feedSources(bench.model, chosen), () => builtAtMs - rangeMs[chosen.range]);
     await feed.refresh();
-    facts = { model: bench.model, choice: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
+    facts = { model: bench.model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
     await shown.show(timelineContent(facts, table), builtAtMs);
     bench.model.dispose();
   };

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import type { ChangeViews } from '../deletion/writeViews.ts';
 import { showQuickPick } from '../pick.ts';
 import { UserFacingError } from './commandRegistry.ts';
@@ -42,6 +42,6 @@ export async function callServer<T>(
   try {
     return await call(intent);
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, name));
+    throw new UserFacingError(formatIntentError(error, name));
   }
 }

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OperationRejection } from '../../ui/operations/operateGate.ts';
-import { gateOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
+import { availabilityOf, type OperationCommand } from '../../ui/operations/whyOff.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
 import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
@@ -81,7 +81,7 @@ class SearchPick implements Disposable {
     this.#addresses.setQuery(query);
     const operation = this.#operation;
     const rejectionFor = (id: string): OperationRejection | null =>
-      operation === undefined ? null : gateOf(this.#model, id)(operation);
+      operation === undefined ? null : availabilityOf(this.#model, id)(operation);
     const result = searchFleet(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
     const hint = this.#addresses.hint;
     return hint === null ? result : { ...result, hint };

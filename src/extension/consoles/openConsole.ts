@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleSubject, consoleRejection, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
@@ -52,7 +52,7 @@ export async function openConsole(
     else openTerminal(host, console);
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
-    const sentence = intentSentence(error, subject.connectionName);
+    const sentence = formatIntentError(error, subject.connectionName);
     if (remedy === undefined) throw new UserFacingError(sentence);
     await offerRemedy(subject, sentence, remedy);
   }
@@ -91,7 +91,7 @@ function createOpener(
       return opened;
     },
     explain: (error) =>
-      error instanceof UserFacingError ? error.message : intentSentence(error, subject.connectionName),
+      error instanceof UserFacingError ? error.message : formatIntentError(error, subject.connectionName),
   };
 }
 

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { comparisonTexts } from '../../ui/approvals/deletionComparison.ts';
 import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { deletionScheme } from '../documentSchemes.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
@@ -27,7 +27,7 @@ export class RequestComparisons {
       intent.deletionRequest(requestId),
       intent.compareDeletion(requestId),
     ]).catch((error: unknown) => {
-      throw new Error(intentSentence(error, name));
+      throw new Error(formatIntentError(error, name));
     });
     const texts = comparisonTexts(request, comparison);
     // Give each comparison its own URI, so that an older diff never shows newer text.

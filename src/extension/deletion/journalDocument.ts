@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { journalText } from '../../ui/activity/journalText.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { journalScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
@@ -29,6 +29,6 @@ export async function readJournal(services: Services, { query: connectionId }: v
     const { rows, nextBefore } = await intent.audit({ limit: maxEntries });
     return journalText({ connectionName: setting.name, entries: rows, isCut: nextBefore !== null });
   } catch (error) {
-    return `${intentSentence(error, setting.name)}\n`;
+    return `${formatIntentError(error, setting.name)}\n`;
   }
 }

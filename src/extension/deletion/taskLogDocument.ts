@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import * as z from 'zod';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { taskLogText, taskTitle } from '../../ui/changes/taskLogText.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
@@ -38,7 +38,7 @@ export async function readTaskLog(services: Services, { query }: vscode.Uri): Pr
     const log = await intent.taskLog(address.cluster, address.upid);
     return taskLogText(log, setting.name, clusterNameByKey(services.model, setting.id, address.cluster));
   } catch (error) {
-    return `${intentSentence(error, setting.name)}\n`;
+    return `${formatIntentError(error, setting.name)}\n`;
   }
 }
 

@@ -4,7 +4,7 @@ import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { activityRows } from '../../ui/activity/activityRows.ts';
-import { badgeText, decisionsWaiting, deletionRows } from '../../ui/approvals/deletionRows.ts';
+import { badgeText, pendingDecisionCount, deletionRows } from '../../ui/approvals/deletionRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNews.ts';
 import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { notificationSettings } from '../notices/noticeSettings.ts';
@@ -90,7 +90,7 @@ export class ChangeViews implements Disposable {
     this.deletions.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(pictures)) void showNotification(this.services.logger, notification);
-    const value = decisionsWaiting(pictures);
+    const value = pendingDecisionCount(pictures);
     this.deletions.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(pictures) };
     const isOffered = pictures.some((snapshot) => snapshot.isOffered === true);
     void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', isOffered);

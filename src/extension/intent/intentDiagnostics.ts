@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import type { IntentFinding } from '../../ui/documents/readIntent.ts';
+import type { IntentDiagnostic } from '../../ui/documents/readIntent.ts';
 import type { IntentDocument } from './openIntent.ts';
 import type { IntentDocumentManager } from './openIntents.ts';
 
@@ -56,8 +56,8 @@ function editorChecksJson(document: vscode.TextDocument): boolean {
   );
 }
 
-function toDiagnostic(document: vscode.TextDocument, finding: IntentFinding): vscode.Diagnostic {
-  const rangeOf = ({ start, end }: IntentFinding['range']): vscode.Range =>
+function toDiagnostic(document: vscode.TextDocument, finding: IntentDiagnostic): vscode.Diagnostic {
+  const rangeOf = ({ start, end }: IntentDiagnostic['range']): vscode.Range =>
     new vscode.Range(document.positionAt(start), document.positionAt(end));
   const diagnostic = new vscode.Diagnostic(
     rangeOf(finding.range),

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { completionsAt, hoverAt, type IntentFacts } from '../../ui/documents/assist.ts';
+import { completionsAt, hoverAt, type CompletionSource } from '../../ui/documents/assist.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
@@ -116,7 +116,7 @@ function quickFixes(
 
 /** Returns the Plan and Apply CodeLenses, with the plan's status or the reason why it cannot be applied. */
 function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocument): vscode.CodeLens[] {
-  const offset = session.read.source.keyRange(['version']).start;
+  const offset = session.parsed.source.keyRange(['version']).start;
   const at = document.lineAt(document.positionAt(offset).line).range;
   const page = session.view();
   const lens = (title: string, command: string, tooltip: string): vscode.CodeLens =>
@@ -168,7 +168,7 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
  *
  * @param targetId the document's cluster, in case several clusters have the same key.
  */
-function factsOf(model: FleetModel, targetId: string | undefined): IntentFacts {
+function factsOf(model: FleetModel, targetId: string | undefined): CompletionSource {
   const entries = (key: string) =>
     model.clusters().filter(({ id, record }) => record.key === key && id === (targetId ?? id));
   return {

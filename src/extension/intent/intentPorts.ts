@@ -1,5 +1,5 @@
 import { ServerRejectionError } from '../../client/contractCalls.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { IntentRejectedError, type OperatePort } from '../../ui/changes/intentPort.ts';
 import type { Services } from '../services.ts';
 
@@ -15,7 +15,7 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
     try {
       return await pending;
     } catch (error) {
-      const sentence = intentSentence(error, setting.name);
+      const sentence = formatIntentError(error, setting.name);
       throw error instanceof ServerRejectionError
         ? new IntentRejectedError(sentence, error.reason)
         : new Error(sentence, { cause: error });
@@ -33,7 +33,7 @@ export function createIntentPort({ registry }: Services, connectionId: string): 
         onRun,
         onItem,
         onId: (id) => lastEventIds.set(runUuid, id),
-        onEnd: (error) => onEnd(error === null ? null : intentSentence(error, setting.name)),
+        onEnd: (error) => onEnd(error === null ? null : formatIntentError(error, setting.name)),
       }),
   };
 }

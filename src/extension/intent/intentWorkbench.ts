@@ -43,7 +43,7 @@ export class IntentWorkbench implements Disposable {
         open.session.subject()?.connection.id === connectionId &&
         this.documents.isShown(open),
     );
-    await Promise.all(readyDocuments.map(({ session }) => session.makePlan()));
+    await Promise.all(readyDocuments.map(({ session }) => session.createPlan()));
   }
 
   comparedText(uri: vscode.Uri): string {

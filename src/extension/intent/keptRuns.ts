@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { RunPlace } from '../../ui/plans/intentSession.ts';
+import type { RunLocation } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
 import type { IntentDocument } from './openIntent.ts';
 
@@ -16,7 +16,7 @@ const storedRunsSchema = z.record(
 );
 
 /** `isGoing` is `true` until a window has seen the run finish. */
-type StoredRun = RunPlace & { readonly isGoing: boolean };
+type StoredRun = RunLocation & { readonly isGoing: boolean };
 type Runs = Readonly<Record<string, StoredRun>>;
 
 /**
@@ -48,18 +48,18 @@ export class DocumentRunStore {
     } catch (error) {
       logger.warn('Failed to resume a previous run', { error });
     }
-    return isGoing && session.runPlace?.runUuid === location.runUuid;
+    return isGoing && session.runLocation?.runUuid === location.runUuid;
   }
 
   /** Records a document's run, or removes it when a new plan replaces it. */
   record({ uri, session }: IntentDocument): void {
     const documentKey = uri.toString();
-    const { runPlace, plan, follower } = session;
+    const { runLocation: runPlace, plan, follower } = session;
     const recorded = this.#recorded.get(documentKey);
     const run =
       runPlace === null
         ? null
-        : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isOver };
+        : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isFinished };
     // A finished run must not be marked as in progress again while it is being reloaded.
     const isSame = recorded?.runUuid === run?.runUuid && (recorded?.isGoing !== true || run?.isGoing === true);
     if (isSame || (run === null && plan === null)) return;

@@ -164,7 +164,7 @@ export class IntentDocumentManager implements Disposable {
     if (open === undefined || this.#shown.has(documentKey)) return;
     const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
     const { follower } = open.session;
-    if (isDocumentOpen || (follower !== null && !follower.isOver)) return;
+    if (isDocumentOpen || (follower !== null && !follower.isFinished)) return;
     this.#sessions.delete(documentKey);
     this.#changed.fire(open);
     open.session.dispose();

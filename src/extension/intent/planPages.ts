@@ -1,5 +1,5 @@
 import type { IntentSession } from '../../ui/plans/intentSession.ts';
-import { aboutRun, type RunAddress } from '../../ui/plans/planPage.ts';
+import { runPageKey, type RunAddress } from '../../ui/plans/planPage.ts';
 import type { PageManager } from '../webviews/consolePages.ts';
 import type { IntentDocument } from './openIntent.ts';
 import type { IntentDocumentManager } from './openIntents.ts';
@@ -35,6 +35,6 @@ export class PlanPages {
   async openRun(address: RunAddress): Promise<void> {
     const isOfRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
     const document = this.#documents.sessions.find(({ session }) => isOfRun(session));
-    await (document === undefined ? this.#pages.open(type, aboutRun(address)) : this.openPlan(document));
+    await (document === undefined ? this.#pages.open(type, runPageKey(address)) : this.openPlan(document));
   }
 }

@@ -17,7 +17,7 @@ async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'mo
 }
 
 function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
-  const { title, prompt, expected, mistake } = confirmation;
+  const { title, prompt, expected, mismatchMessage: mistake } = confirmation;
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title, prompt });
   box.ignoreFocusOut = true;

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
-import { longWatchButtons, longWatchSentence, watchLimitMs, watchLong } from '../../ui/changes/longWatch.ts';
+import { longWatchButtons, longWatchText, watchLimitMs, watchWithPrompt } from '../../ui/changes/longWatch.ts';
 import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
 import { showWarning, withProgressNotification } from '../messages.ts';
 
@@ -29,11 +29,11 @@ export interface WatchedTask {
  */
 export function watchWithProgress(title: string, work: WatchedTask): Promise<'ended' | 'stopped'> {
   const { label, ended, task, progress } = work;
-  return watchLong({
+  return watchWithPrompt({
     clock: systemClock,
     limitMs: watchLimitMs,
     ended,
-    show: (until) =>
+    showProgress: (until) =>
       withProgressNotification(
         title,
         async (report, token) => {
@@ -53,7 +53,7 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
       ),
     prompt: (watchedMs) =>
       showWarning(
-        longWatchSentence(label, formatDuration(watchedMs)),
+        longWatchText(label, formatDuration(watchedMs)),
         ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
       ),
     openLog: async () => {

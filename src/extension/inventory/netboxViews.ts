@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import { noteNetBox } from '../../ui/netbox/netboxNotes.ts';
+import { updateNetBoxNotes } from '../../ui/netbox/netboxNotes.ts';
 import { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import { netboxRows } from '../../ui/netbox/netboxRows.ts';
 import { subjectLabel } from '../../ui/netbox/subjectLabel.ts';
@@ -76,7 +76,7 @@ export class NetBoxViews implements Disposable {
 
   #render(): void {
     const { snapshots: pictures } = this.poller;
-    noteNetBox(this.services.model, pictures);
+    updateNetBoxNotes(this.services.model, pictures);
     this.#problems.show(pictures);
     this.view.refresh();
     void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', pictures.length > 0);

@@ -8,7 +8,7 @@ import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { itemStatus } from '../changes/itemStanding.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
-import { itemLabel, operateTitle, operationName } from '../changes/operateWords.ts';
+import { itemLabel, runTitle, operationName } from '../changes/operateWords.ts';
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -63,7 +63,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
   const state = runState(run);
   const cluster = plainText(snapshot.clusterNameOf(run.cluster ?? ''), 60);
   const count = run.results.length;
-  const operation = operateTitle(run);
+  const operation = runTitle(run);
   const label =
     operation === null
       ? activityMessages.applyRun({ count, cluster })

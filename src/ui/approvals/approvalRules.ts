@@ -10,7 +10,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 export const maxTtlDays = 365;
 
 /** A quick pick item for one approval setting. */
-export interface RuleRow {
+export interface ApprovalRuleRow {
   readonly rule: 'selfApproval' | 'ttl' | 'plaintextWarning';
   readonly label: string;
   /** The current value. */
@@ -19,7 +19,7 @@ export interface RuleRow {
 }
 
 /** Returns the approval settings with their current values. */
-export function approvalRuleRows(settings: IntentSettings): RuleRow[] {
+export function approvalRuleRows(settings: IntentSettings): ApprovalRuleRow[] {
   const { intent_deletion_request_ttl_days: ttl } = settings;
   return [
     {
@@ -55,12 +55,12 @@ export function selfApprovalConfirmation(connectionName: string): Confirmation {
     title: approvalViewMessages.selfApprovalTitle({ connection: name }),
     prompt: approvalViewMessages.selfApprovalPrompt({ connection: name }),
     expected: connectionName,
-    mistake: approvalViewMessages.connectionNameMismatch(),
+    mismatchMessage: approvalViewMessages.connectionNameMismatch(),
   };
 }
 
 /** Validates a request lifetime in days. Returns the error message, or `null` if the input is valid. */
-export function ttlFault(text: string): string | null {
+export function validateTtl(text: string): string | null {
   const days = Number(text.trim());
   return /^\d+$/.test(text.trim()) && days >= 1 && days <= maxTtlDays
     ? null

@@ -24,8 +24,8 @@ export function deletionBanners(
       : [
           banner('unknown', 'warning', requestPageMessages.stale(), failure, requestPageMessages.willRetry()),
         ]),
-    ...endBanners(request),
-    ...(['succeeded', 'rejected'].includes(request.state) ? [] : changeBanners(comparison)),
+    ...outcomeBanners(request),
+    ...(['succeeded', 'rejected'].includes(request.state) ? [] : comparisonBanners(comparison)),
   ];
 }
 
@@ -34,7 +34,7 @@ function banner(tone: Banner['tone'], icon: string, what: string, why: string | 
 }
 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */
-function endBanners(request: DeletionRequest): Banner[] {
+function outcomeBanners(request: DeletionRequest): Banner[] {
   const { state, error, warning } = request;
   const messages = actionMessagesOf(request);
   if (state === 'approved' && error !== null)
@@ -65,7 +65,7 @@ function endBanners(request: DeletionRequest): Banner[] {
 }
 
 /** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */
-function changeBanners(result: ComparisonResult): Banner[] {
+function comparisonBanners(result: ComparisonResult): Banner[] {
   if (result.kind !== 'read') return [];
   const { live, changes, material, message } = result.comparison;
   switch (live) {
@@ -90,8 +90,8 @@ function changeBanners(result: ComparisonResult): Banner[] {
             .map(({ key, when_asked: requested, now }) =>
               requestPageMessages.keyChanged({
                 key: plainText(key, 40),
-                before: show(requested),
-                after: show(now),
+                before: formatValue(requested),
+                after: formatValue(now),
               }),
             )
             .join('; '),
@@ -113,6 +113,6 @@ function changeBanners(result: ComparisonResult): Banner[] {
   }
 }
 
-function show(value: string | null): string {
+function formatValue(value: string | null): string {
   return value === null ? changeTextMessages.notSet() : plainText(value, 60);
 }

@@ -4,7 +4,7 @@ import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
+import { requestGuestLabel } from '../changes/guestLabel.ts';
 import { explained, section, text } from '../pages/blocks.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
@@ -19,14 +19,14 @@ export type ComparisonResult =
 
 /** Returns the page section that lists the changes since the request. */
 export function comparisonSection(result: ComparisonResult, request: DeletionRequest): PageBlock {
-  const part = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
+  const sectionWith = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
     section('comparison', requestPageMessages.comparisonTitle(), explained(state), ...blocks);
   if (result.kind === 'reading')
-    return part(
+    return sectionWith(
       stateView(requestPageMessages.comparing, 'busy', 'sync', requestPageMessages.comparingExplanation()),
     );
   if (result.kind === 'failed')
-    return part(stateView(requestPageMessages.notCompared, 'unknown', 'question', result.message));
+    return sectionWith(stateView(requestPageMessages.notCompared, 'unknown', 'question', result.message));
   const { live, message, changes } = result.comparison;
   const explanation = plainText(message ?? '', 300);
   const states: Readonly<Record<typeof live, StateView>> = {
@@ -51,15 +51,15 @@ export function comparisonSection(result: ComparisonResult, request: DeletionReq
   const isSameGuest = live === 'same' || live === 'changed';
   const total = isSameGuest ? Object.keys(request.metadata_snapshot?.config ?? {}).length : 0;
   const same = total - changes.length;
-  return part(
+  return sectionWith(
     states[live],
-    changes.length === 0 ? null : changedKeys(changes),
+    changes.length === 0 ? null : changesTable(changes),
     same <= 0 ? null : text([{ quiet: requestPageMessages.unchangedSettings({ count: same }) }]),
   );
 }
 
-function changedKeys(changes: DeletionComparison['changes']): Block {
-  const show = (value: string | null): string =>
+function changesTable(changes: DeletionComparison['changes']): Block {
+  const formatValue = (value: string | null): string =>
     value === null ? changeTextMessages.notSet() : plainText(value, 200);
   return {
     kind: 'list',
@@ -70,7 +70,7 @@ function changedKeys(changes: DeletionComparison['changes']): Block {
       { title: requestPageMessages.current(), isNeeded: true },
     ],
     rows: changes.map(({ key, when_asked: requested, now }) => ({
-      cells: [plainText(key, 60), show(requested), show(now)],
+      cells: [plainText(key, 60), formatValue(requested), formatValue(now)],
     })),
   };
 }
@@ -83,21 +83,21 @@ export function comparisonTexts(
   const config = request.metadata_snapshot?.config ?? {};
   const changed = new Map(comparison.changes.map((change) => [change.key, change]));
   const keys = [...new Set([...Object.keys(config), ...changed.keys()])].sort();
-  const side = (pick: 'when_asked' | 'now'): string[] =>
+  const configLines = (pick: 'when_asked' | 'now'): string[] =>
     keys.flatMap((key) => {
       const change = changed.get(key);
       const value = change === undefined ? (config[key] ?? null) : change[pick];
       return value === null ? [] : [`${plainText(key, 60)}: ${plainText(value, 2_000)}`];
     });
-  const head = `# ${guestLabel(request)}`;
-  const ended =
+  const header = `# ${requestGuestLabel(request)}`;
+  const currentLines =
     comparison.live === 'gone'
       ? [`# ${requestPageMessages.guestDeleted()}`]
       : comparison.live === 'unknown'
         ? [`# ${requestPageMessages.currentUnavailable()}`]
-        : side('now');
+        : configLines('now');
   return {
-    requested: `${[head, `# ${requestPageMessages.atRequest()}`, ...side('when_asked')].join('\n')}\n`,
-    now: `${[head, `# ${requestPageMessages.current()}`, ...ended].join('\n')}\n`,
+    requested: `${[header, `# ${requestPageMessages.atRequest()}`, ...configLines('when_asked')].join('\n')}\n`,
+    now: `${[header, `# ${requestPageMessages.current()}`, ...currentLines].join('\n')}\n`,
   };
 }

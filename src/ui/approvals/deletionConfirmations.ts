@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
+import { requestGuestLabel } from '../changes/guestLabel.ts';
 import { dataLossWarning, withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
@@ -15,7 +15,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
  * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
 export function approvalBlocker(request: DeletionRequest, comparison: DeletionComparison): string | null {
-  const guest = guestLabel(request);
+  const guest = requestGuestLabel(request);
   const { live, changes, material, message } = comparison;
   switch (live) {
     case 'same':
@@ -62,7 +62,7 @@ export function approveConfirmation(request: DeletionRequest, serverNowMs: numbe
   const messages = actionMessagesOf(request);
   return {
     kind: 'typed',
-    title: withSnapshot(messages.approveTitle({ guest: guestLabel(request) }), request),
+    title: withSnapshot(messages.approveTitle({ guest: requestGuestLabel(request) }), request),
     prompt: [
       requestedByText(request, serverNowMs),
       ...(request.reason === null
@@ -72,7 +72,7 @@ export function approveConfirmation(request: DeletionRequest, serverNowMs: numbe
       approvalViewMessages.typeVmidToApprove(),
     ].join(' '),
     expected: String(request.vmid),
-    mistake: approvalViewMessages.vmidMismatch(),
+    mismatchMessage: approvalViewMessages.vmidMismatch(),
   };
 }
 
@@ -83,9 +83,9 @@ export function executeConfirmation(request: DeletionRequest, serverNowMs: numbe
     name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();
   return {
     kind: 'typed',
-    title: withSnapshot(actionMessagesOf(request).command({ guest: guestLabel(request) }), request),
+    title: withSnapshot(actionMessagesOf(request).command({ guest: requestGuestLabel(request) }), request),
     prompt: `${dataLossWarning(request, serverNowMs)} ${instruction}`,
     expected: name === '' ? String(request.vmid) : name,
-    mistake: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
+    mismatchMessage: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
   };
 }

@@ -9,7 +9,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
 /** Describes the impact of an approval request: lost data, side effects and HA changes. */
 
 /** Lists the data that executing the request deletes, as recorded when the request was created. */
-export function lostLines(request: DeletionRequest, serverNowMs: number): string[] {
+export function dataLossLines(request: DeletionRequest, serverNowMs: number): string[] {
   if (request.snapshot !== null) return [snapshotLine(request.snapshot, serverNowMs)];
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.configNotReported()];
@@ -24,20 +24,20 @@ export function lostLines(request: DeletionRequest, serverNowMs: number): string
 }
 
 function snapshotLine(
-  { name, taken_at: takenS, description }: NonNullable<DeletionRequest['snapshot']>,
+  { name, taken_at: takenAtS, description }: NonNullable<DeletionRequest['snapshot']>,
   serverNowMs: number,
 ): string {
   const snapshot = plainText(name, 40);
   const target =
-    takenS === null
+    takenAtS === null
       ? requestPageMessages.rollbackTargetUnknownAge({ snapshot })
-      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenS * 1000) });
+      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenAtS * 1000) });
   const note = plainText((description ?? '').trim(), 160);
   return note === '' ? target : `${target} ${requestPageMessages.snapshotDescription({ description: note })}`;
 }
 
 /** Lists the guest's last backup and the side effects of the request. */
-export function alongLines(comparison: ComparisonResult, serverNowMs: number): string[] {
+export function sideEffectLines(comparison: ComparisonResult, serverNowMs: number): string[] {
   if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
   const { along: sideEffects, last_backup: backup } = comparison.comparison;
   return [
@@ -58,7 +58,7 @@ function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: numb
 }
 
 /** Lists the HA resources, rules and groups that the request changes. */
-export function haLines(request: DeletionRequest): string[] {
+export function haImpactLines(request: DeletionRequest): string[] {
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.haNotReported()];
   const lines = haChanges(snapshot).map(haText);

@@ -11,8 +11,8 @@ import { actorName } from '../../domain/text/actorName.ts';
 import { operationButton } from '../../domain/text/verbButton.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
-import { asShown, guestLabel } from '../changes/guestLabel.ts';
-import { intentSentence } from '../changes/intentErrors.ts';
+import { withClusterDisplayName, requestGuestLabel } from '../changes/guestLabel.ts';
+import { formatIntentError } from '../changes/intentErrors.ts';
 import { actionMessagesOf } from '../changes/requestWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
@@ -23,36 +23,36 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
 import { type ComparisonResult, comparisonSection } from './deletionComparison.ts';
 import { requestedByText } from './deletionConfirmations.ts';
-import { alongLines, haLines, lostLines } from './deletionLoss.ts';
+import { sideEffectLines, haImpactLines, dataLossLines } from './deletionLoss.ts';
 import type { DeletionAddress } from './deletionRows.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /** The page of an approval request: its impact, changes to the guest, history and available actions. */
 
 /** How long a comparison with the live guest stays valid. */
-const comparedForMs = 15_000;
+const comparisonTtlMs = 15_000;
 
 /** Returns the key that identifies the page of a request. */
-export function aboutDeletion({ connectionId, requestId }: DeletionAddress): string {
+export function deletionPageKey({ connectionId, requestId }: DeletionAddress): string {
   return `${connectionId}/${requestId}`;
 }
 
 /** Opens the page of a request. Returns `null` if the key is invalid. */
 export function openDeletionPage(
   about: string,
-  surroundings: PageSurroundings,
+  services: PageSurroundings,
   poller: ChangesPoller,
 ): ConsolePage | null {
   const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
-  return new DeletionPage({ connectionId, requestId: Number(requestId) }, surroundings, poller);
+  return new DeletionPage({ connectionId, requestId: Number(requestId) }, services, poller);
 }
 
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
 class DeletionPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #address: DeletionAddress;
-  readonly #surroundings: PageSurroundings;
+  readonly #services: PageSurroundings;
   readonly #poller: ChangesPoller;
   #watch: Disposable | null = null;
   #request: DeletionRequest | null = null;
@@ -61,11 +61,11 @@ class DeletionPage extends BasePage implements ConsolePage {
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: DeletionAddress, surroundings: PageSurroundings, poller: ChangesPoller) {
+  constructor(address: DeletionAddress, services: PageSurroundings, poller: ChangesPoller) {
     super();
-    this.about = aboutDeletion(address);
+    this.about = deletionPageKey(address);
     this.#address = address;
-    this.#surroundings = surroundings;
+    this.#services = services;
     this.#poller = poller;
     this.owned.add(
       poller.onDidChange(() => {
@@ -79,10 +79,10 @@ class DeletionPage extends BasePage implements ConsolePage {
   build(nowMs: number): PageContent {
     const { connectionId, requestId } = this.#address;
     const snapshot = this.#poller.snapshot(connectionId);
-    const { model } = this.#surroundings;
+    const { model } = this.#services;
     return deletionContent({
       requestId,
-      request: this.#request === null ? null : asShown(model, connectionId, this.#request),
+      request: this.#request === null ? null : withClusterDisplayName(model, connectionId, this.#request),
       comparison: this.#comparison,
       me: snapshot?.me ?? null,
       failure: snapshot?.failure ?? this.#failure,
@@ -94,7 +94,7 @@ class DeletionPage extends BasePage implements ConsolePage {
 
   /** Returns the guest's record ID if the guest is running. */
   #runningGuest(): string | null {
-    const { model } = this.#surroundings;
+    const { model } = this.#services;
     const entry = model
       .clusters()
       .find(
@@ -107,7 +107,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   }
 
   async handle({ name }: PageInput): Promise<void> {
-    const { run } = this.#surroundings;
+    const { run } = this.#services;
     switch (name) {
       case 'approve':
       case 'reject':
@@ -141,19 +141,19 @@ class DeletionPage extends BasePage implements ConsolePage {
       const request =
         this.#poller.request(connectionId, requestId) ?? (await connection?.intent.deletionRequest(requestId));
       this.#failure = null;
-      if (request !== undefined) this.#take(request);
+      if (request !== undefined) this.#setRequest(request);
     } catch (error) {
-      this.#failure = intentSentence(error, connection?.name ?? connectionId);
+      this.#failure = formatIntentError(error, connection?.name ?? connectionId);
     }
     this.changed.fire();
   }
 
-  #take(request: DeletionRequest): void {
+  #setRequest(request: DeletionRequest): void {
     this.#request = request;
     const version = `${request.state}/${request.updated_at}`;
     const isOpen = request.state === 'pending' || request.state === 'approved';
-    const nowMs = this.#surroundings.clock.now();
-    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparedForMs)) return;
+    const nowMs = this.#services.clock.now();
+    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparisonTtlMs)) return;
     this.#comparedVersion = version;
     this.#comparedAtMs = nowMs;
     void this.#compare(version);
@@ -167,7 +167,7 @@ class DeletionPage extends BasePage implements ConsolePage {
       (comparison): ComparisonResult => ({ kind: 'read', comparison }),
       (error: unknown): ComparisonResult => ({
         kind: 'failed',
-        message: intentSentence(error, connection.name),
+        message: formatIntentError(error, connection.name),
       }),
     );
     if (version !== this.#comparedVersion) return;
@@ -176,7 +176,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   }
 }
 
-export interface DeletionFacts {
+export interface DeletionPageInput {
   readonly requestId: number;
   /** `null` until the request is loaded. */
   readonly request: DeletionRequest | null;
@@ -192,13 +192,13 @@ export interface DeletionFacts {
 }
 
 /** Builds the content of a request's page. */
-export function deletionContent(facts: DeletionFacts): PageContent {
-  const { requestId, request, comparison, failure } = facts;
+export function deletionContent(input: DeletionPageInput): PageContent {
+  const { requestId, request, comparison, failure } = input;
   const title = actionMessagesOf(request ?? { action: 'unknown' }).title({ id: requestId });
-  const head = { tab: title, title, buttons: [] };
+  const header = { tab: title, title, buttons: [] };
   if (request === null)
     return {
-      ...head,
+      ...header,
       subtitle: '',
       state: [{ state: notReportedState(failure ?? requestPageMessages.notLoaded()) }],
       banners: [],
@@ -206,35 +206,35 @@ export function deletionContent(facts: DeletionFacts): PageContent {
       blocks: [],
     };
   const state = deletionState(request);
-  const serverNowMs = facts.nowMs - facts.clockOffsetMs;
+  const serverNowMs = input.nowMs - input.clockOffsetMs;
   return {
-    ...head,
+    ...header,
     subtitle:
-      request.node === null ? guestLabel(request) : `${guestLabel(request)}/${plainText(request.node, 60)}`,
+      request.node === null ? requestGuestLabel(request) : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
     state: [{ state }],
     banners: deletionBanners(request, comparison, failure),
     summary: state.label,
     blocks: [
-      { id: 'asked', ...text(requestLine(request, serverNowMs, facts.clockOffsetMs)) },
-      { id: 'buttons', ...buttons(...decisions(request), shutDownButton(facts)) },
+      { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
+      { id: 'buttons', ...buttons(...decisionButtons(request), shutDownButton(input)) },
       section(
         'lost',
         lossTitle(request),
-        lines([...lostLines(request, serverNowMs), ...alongLines(comparison, serverNowMs)]),
+        lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison, serverNowMs)]),
       ),
       ...(request.action === 'destroy'
-        ? [section('ha', requestPageMessages.haTitle(), lines(haLines(request)))]
+        ? [section('ha', requestPageMessages.haTitle(), lines(haImpactLines(request)))]
         : []),
       comparisonSection(comparison, request),
       section(
         'history',
         requestPageMessages.historyTitle(),
-        lines(historyLines(request, facts.clockOffsetMs), true),
+        lines(historyLines(request, input.clockOffsetMs), true),
       ),
       section(
         'fourEyes',
         requestPageMessages.fourEyesTitle(),
-        explained(fourEyesState(facts.me)),
+        explained(fourEyesState(input.me)),
         request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
         request.upid === null
           ? null
@@ -269,32 +269,32 @@ function requestLine(request: DeletionRequest, serverNowMs: number, clockOffsetM
 }
 
 /** Returns the buttons for a request. Those that the user may not use are disabled with the reason. */
-function decisions(request: DeletionRequest): (ActionButton | null)[] {
+function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
-    ownButton(name, label, whyOff(allowanceOf(request, name)));
+    ownButton(name, label, disabledReason(allowanceOf(request, name)));
   return [
     isPending ? { ...button('approve', requestPageMessages.approve()), isMain: true } : null,
     isOpen ? button('reject', requestPageMessages.reject()) : null,
     ownButton('compare', requestPageMessages.compare()),
     isOpen
       ? {
-          ...button('execute', `${actionMessagesOf(request).command({ guest: guestLabel(request) })}…`),
+          ...button('execute', `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`),
           isDanger: true,
         }
       : null,
   ];
 }
 
-function shutDownButton({ request, runningGuest }: DeletionFacts): ActionButton | null {
+function shutDownButton({ request, runningGuest }: DeletionPageInput): ActionButton | null {
   const isOpen = request?.state === 'pending' || request?.state === 'approved';
   return isOpen && request.action === 'destroy' && runningGuest != null
     ? operationButton('shutdown', [runningGuest])
     : null;
 }
 
-function whyOff(allowance: ActionPermission | undefined): string | null {
+function disabledReason(allowance: ActionPermission | undefined): string | null {
   if (allowance === undefined) return requestPageMessages.permissionNotReported();
   return allowance.allowed ? null : plainText(allowance.message ?? requestPageMessages.notAllowed(), 200);
 }

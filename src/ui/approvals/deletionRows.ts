@@ -14,7 +14,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 /** Builds the rows and the badge of the Approvals view. */
 
 /** How long closed requests stay in the view. */
-const closedShownMs = 30 * 24 * 3600_000;
+const closedRetentionMs = 30 * 24 * 3600_000;
 
 /** Identifies a request in command arguments. */
 export interface DeletionAddress {
@@ -32,32 +32,32 @@ export function deletionRows(
   snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
-  const offered = snapshots.filter(({ isOffered }) => isOffered !== false);
-  const all = offered.flatMap((snapshot) =>
-    snapshot.requests.map((request): Placed => ({ snapshot, request, group: groupOf(request) })),
+  const supported = snapshots.filter(({ isOffered }) => isOffered !== false);
+  const all = supported.flatMap((snapshot) =>
+    snapshot.requests.map((request): GroupedRequest => ({ snapshot, request, group: groupOf(request) })),
   );
   const shown = all.filter(
     ({ snapshot, request, group }) =>
       group !== 'closed' ||
-      serverNowMs(snapshot.connectionId) - (request.updated_at ?? 0) * 1000 < closedShownMs,
+      serverNowMs(snapshot.connectionId) - (request.updated_at ?? 0) * 1000 < closedRetentionMs,
   );
   return [
-    ...offered.flatMap(identityRows),
+    ...supported.flatMap(identityRows),
     ...groups.flatMap(({ id, title, isVirtualized: isOpen }) => {
       const rows = shown
         .filter(({ group }) => group === id)
-        .map((placed) => requestRow(placed, serverNowMs(placed.snapshot.connectionId)));
-      return rows.length === 0 ? [] : [heading(id, title, isOpen, rows)];
+        .map((entry) => requestRow(entry, serverNowMs(entry.snapshot.connectionId)));
+      return rows.length === 0 ? [] : [groupRow(id, title, isOpen, rows)];
     }),
-    ...(shown.length === 0 && offered.some(({ readAtMs }) => readAtMs !== null)
+    ...(shown.length === 0 && supported.some(({ readAtMs }) => readAtMs !== null)
       ? [messageRow('deletions/none', approvalViewMessages.empty())]
       : []),
-    ...snapshots.filter(({ isOffered }) => isOffered === false).map(withoutRequests),
+    ...snapshots.filter(({ isOffered }) => isOffered === false).map(unsupportedServerRow),
   ];
 }
 
 /** Counts the requests that the current user can approve. */
-export function decisionsWaiting(snapshots: readonly ChangesSnapshot[]): number {
+export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): number {
   return snapshots.reduce((sum, { requests }) => sum + requests.filter(needsMyDecision).length, 0);
 }
 
@@ -66,7 +66,7 @@ export function decisionsWaiting(snapshots: readonly ChangesSnapshot[]): number 
  * requests.
  */
 export function badgeText(snapshots: readonly ChangesSnapshot[]): string {
-  const count = decisionsWaiting(snapshots);
+  const count = pendingDecisionCount(snapshots);
   const unknown = snapshots.filter(({ failure, isOffered }) => failure !== null && isOffered !== false);
   return [
     approvalViewMessages.badge({ count }),
@@ -78,7 +78,7 @@ export function badgeText(snapshots: readonly ChangesSnapshot[]): string {
 
 type GroupId = 'mine' | 'others' | 'approved' | 'closed';
 
-interface Placed {
+interface GroupedRequest {
   readonly snapshot: ChangesSnapshot;
   readonly request: DeletionRequest;
   readonly group: GroupId;
@@ -110,9 +110,9 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
   const name = plainText(connectionName, 60);
   const rows: ListRow[] = [];
   if (me !== null) {
-    const may = me.permissions.includes('authorize_deletion_request');
+    const isApprover = me.permissions.includes('authorize_deletion_request');
     const user = actorName(me.actor);
-    const label = may ? approvalViewMessages.approver({ user }) : approvalViewMessages.nonApprover({ user });
+    const label = isApprover ? approvalViewMessages.approver({ user }) : approvalViewMessages.nonApprover({ user });
     const state = me.four_eyes
       ? stateView(
           approvalViewMessages.fourEyesEnforced,
@@ -166,7 +166,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
 }
 
 /** Returns the row for a server without approvals: proxbox-api, or an aggregator without a database. */
-function withoutRequests({ connectionId, connectionName }: ChangesSnapshot): ListRow {
+function unsupportedServerRow({ connectionId, connectionName }: ChangesSnapshot): ListRow {
   return messageRow(
     `unoffered/${connectionId}`,
     plainText(connectionName, 60),
@@ -180,7 +180,7 @@ function withoutRequests({ connectionId, connectionName }: ChangesSnapshot): Lis
   );
 }
 
-function heading(id: GroupId, title: string, isOpen: boolean, children: readonly ListRow[]): ListRow {
+function groupRow(id: GroupId, title: string, isOpen: boolean, children: readonly ListRow[]): ListRow {
   return {
     id: `group/${id}`,
     label: title,
@@ -195,12 +195,12 @@ function heading(id: GroupId, title: string, isOpen: boolean, children: readonly
   };
 }
 
-function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
+function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListRow {
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
-  const left = timeLeft(request, nowMs);
+  const remaining = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);
   const user = actorName(request.requested_by);
@@ -209,7 +209,7 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
     cluster,
     approvalViewMessages.byUser({ user }),
     age,
-    request.state === 'pending' ? left : state.label,
+    request.state === 'pending' ? remaining : state.label,
   ];
   return {
     id: `request/${snapshot.connectionId}/${request.id}`,
@@ -223,7 +223,7 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
       state.label,
       approvalViewMessages.requestedBy({ user }),
       age === null ? null : approvalViewMessages.ago({ age }),
-      left,
+      remaining,
     ]
       .filter((part) => part !== null)
       .join(', '),
@@ -233,11 +233,11 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
         ? null
         : approvalViewMessages.reason({ reason: plainText(request.reason, 255) }),
       request.error === null ? null : approvalViewMessages.error({ error: plainText(request.error, 300) }),
-      left,
+      remaining,
     ]
       .filter((line) => line !== null)
       .join('\n'),
-    contextValue: contextOf(request),
+    contextValue: contextValueOf(request),
     children: [],
     isVirtualized: false,
     open: { command: 'proxbox.deletion.open', argument: address },
@@ -249,13 +249,13 @@ function requestRow({ snapshot, request }: Placed, nowMs: number): ListRow {
 export function timeLeft(request: DeletionRequest, nowMs: number): string | null {
   if ((request.state !== 'pending' && request.state !== 'approved') || request.expires_at === null)
     return null;
-  const leftMs = request.expires_at * 1000 - nowMs;
-  return leftMs <= 0
+  const remainingMs = request.expires_at * 1000 - nowMs;
+  return remainingMs <= 0
     ? approvalViewMessages.expiresNow()
-    : approvalViewMessages.expiresIn({ duration: formatAge(leftMs) });
+    : approvalViewMessages.expiresIn({ duration: formatAge(remainingMs) });
 }
 
-function contextOf(request: DeletionRequest): string {
+function contextValueOf(request: DeletionRequest): string {
   const actions = ['approve', 'reject', 'execute'] as const;
   const allowed = actions.filter((action) => allowanceOf(request, action)?.allowed === true);
   return ['deletion', request.state, ...allowed].join('+');

@@ -1,31 +1,31 @@
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
+import { requestGuestLabel } from '../changes/guestLabel.ts';
 import { actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** The prompt and the result message for rejecting approval requests. */
 
 /** Maximum number of guests that the prompt lists by name. */
-const named = 5;
+const maxNamedGuests = 5;
 
 /** Returns the prompt that asks for the reason to reject one or more requests. */
-export function rejectionQuestion(requests: readonly DeletionRequest[]): {
+export function rejectionPrompt(requests: readonly DeletionRequest[]): {
   readonly title: string;
   readonly prompt: string;
 } {
-  const guests = requests.map(guestLabel);
+  const guests = requests.map(requestGuestLabel);
   const requesters = [...new Set(requests.map(({ requested_by: requester }) => actorName(requester)))];
   const prompt = approvalViewMessages.rejectPrompt({ requesters: requesters.join(', ') });
   const [first] = requests;
   if (requests.length === 1 && first !== undefined)
-    return { title: actionMessagesOf(first).rejectTitle({ guest: guestLabel(first) }), prompt };
+    return { title: actionMessagesOf(first).rejectTitle({ guest: requestGuestLabel(first) }), prompt };
   const others =
-    guests.length > named ? ` ${changeTextMessages.andMore({ count: guests.length - named })}` : '';
+    guests.length > maxNamedGuests ? ` ${changeTextMessages.andMore({ count: guests.length - maxNamedGuests })}` : '';
   return {
     title: approvalViewMessages.rejectManyTitle({ count: guests.length }),
-    prompt: `${guests.slice(0, named).join(', ')}${others}. ${prompt}`,
+    prompt: `${guests.slice(0, maxNamedGuests).join(', ')}${others}. ${prompt}`,
   };
 }
 

@@ -5,7 +5,7 @@ import { withoutLinks } from '../../domain/notifications/noticeWords.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
+import { requestGuestLabel } from '../changes/guestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { withSnapshot, actionMessagesOf } from '../changes/requestWords.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
@@ -13,7 +13,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 /** Creates notifications when other users create, approve or reject requests. */
 
 /** The request states of one server at the previous check, and the user they were polled for. */
-interface Seen {
+interface KnownRequestStates {
   readonly actor: string | null;
   readonly states: ReadonlyMap<number, DeletionState>;
 }
@@ -24,7 +24,7 @@ interface Seen {
  */
 export class RequestNotifier {
   readonly #settings: Pick<NotificationSettings, 'isEnabled'>;
-  readonly #seen = new Map<string, Seen>();
+  readonly #known = new Map<string, KnownRequestStates>();
 
   constructor(settings: Pick<NotificationSettings, 'isEnabled'>) {
     this.#settings = settings;
@@ -38,12 +38,12 @@ export class RequestNotifier {
 
   #notificationsFor({ connectionId, clusterNameOf: nameCluster, me, requests, readAtMs }: ChangesSnapshot): Notification[] {
     if (me === null || readAtMs === null) return [];
-    const before = this.#seen.get(connectionId);
-    this.#seen.set(connectionId, {
+    const previous = this.#known.get(connectionId);
+    this.#known.set(connectionId, {
       actor: me.actor,
       states: new Map(requests.map(({ id, state }) => [id, state])),
     });
-    if (before === undefined || before.actor !== me.actor) return [];
+    if (previous === undefined || previous.actor !== me.actor) return [];
     const toNotification = (text: string, request: DeletionRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
@@ -55,34 +55,34 @@ export class RequestNotifier {
           argument: `request/${connectionId}/${request.id}`,
         },
       ],
-      isRelevant: () => this.#seen.get(connectionId)?.states.get(request.id) === request.state,
+      isRelevant: () => this.#known.get(connectionId)?.states.get(request.id) === request.state,
     });
-    const shown = (request: DeletionRequest): DeletionRequest => ({
+    const withClusterName = (request: DeletionRequest): DeletionRequest => ({
       ...request,
       cluster: request.cluster && nameCluster(request.cluster),
     });
     const [first, ...others] = requests.filter(
-      (request) => needsMyDecision(request) && !before.states.has(request.id),
+      (request) => needsMyDecision(request) && !previous.states.has(request.id),
     );
     const decided = requests.filter((request) => {
-      const was = before.states.get(request.id);
+      const previousState = previous.states.get(request.id);
       return (
         request.requested_by === me.actor &&
-        (was === 'pending' || was === 'approved') &&
-        was !== request.state &&
+        (previousState === 'pending' || previousState === 'approved') &&
+        previousState !== request.state &&
         (request.state === 'approved' || request.state === 'rejected') &&
         deciderOf(request) !== me.actor
       );
     });
     return [
-      ...(first === undefined ? [] : [toNotification(requestedText(shown(first), others.length), first)]),
-      ...decided.map((request) => toNotification(decidedText(shown(request)), request)),
+      ...(first === undefined ? [] : [toNotification(requestedText(withClusterName(first), others.length), first)]),
+      ...decided.map((request) => toNotification(decidedText(withClusterName(request)), request)),
     ];
   }
 }
 
 function requestedText(request: DeletionRequest, otherCount: number): string {
-  const guest = withSnapshot(guestLabel(request), request);
+  const guest = withSnapshot(requestGuestLabel(request), request);
   return [
     actionMessagesOf(request).requested({ requester: actorName(request.requested_by), guest }),
     ...(request.reason === null
@@ -95,7 +95,7 @@ function requestedText(request: DeletionRequest, otherCount: number): string {
 }
 
 function decidedText(request: DeletionRequest): string {
-  const subject = { id: request.id, guest: guestLabel(request) };
+  const subject = { id: request.id, guest: requestGuestLabel(request) };
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
     return approvalViewMessages.yourRequestExpired(subject);
   if (request.state === 'approved')

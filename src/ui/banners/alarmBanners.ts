@@ -7,7 +7,7 @@ import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.t
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/unreadParts.ts';
 import { headlineWithCluster } from '../../domain/notifications/placedNews.ts';
-import { whyOff } from '../operations/whyOff.ts';
+import { checkAvailability } from '../operations/whyOff.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -176,11 +176,11 @@ function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
   const { action } = button;
   switch (action.kind) {
     case 'operate':
-      return { ...button, off: whyOff(model, action.verb, action.ids)?.sentence ?? null };
+      return { ...button, off: checkAvailability(model, action.verb, action.ids)?.text ?? null };
     case 'recover':
-      return { ...button, off: whyOff(model, 'recover', action.ids)?.sentence ?? null };
+      return { ...button, off: checkAvailability(model, 'recover', action.ids)?.text ?? null };
     case 'drain':
-      return { ...button, off: whyOff(model, 'drain', [action.id])?.sentence ?? null };
+      return { ...button, off: checkAvailability(model, 'drain', [action.id])?.text ?? null };
     default:
       return button;
   }

@@ -12,7 +12,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
-import { ofProxmox } from '../guest/guestDetailParts.ts';
+import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
@@ -255,6 +255,6 @@ function growthBlock(
 }
 
 function unread(error: FleetError): string {
-  const { summary: what, cause: why } = explainFleetError(error, ofProxmox);
+  const { summary: what, cause: why } = explainFleetError(error, proxmoxErrorContext);
   return capacityMessages.loadFailed({ error: joinSentences(what, why) });
 }

@@ -2,7 +2,7 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
-import { changeLabel, changesOf, countsOf, countsSentence, haChanges, haText, shortId } from './planWords.ts';
+import { changeLabel, countChanges, countVerdicts, countsSummary, haChanges, haText, shortId } from './planWords.ts';
 
 /** Confirmation prompts for applying a plan and for enabling writes. */
 
@@ -19,13 +19,13 @@ export type Confirmation =
       readonly prompt: string;
       /** Compared exactly, after trimming. */
       readonly expected: string;
-      readonly mistake: string;
+      readonly mismatchMessage: string;
     };
 
 /** The phrase that the published API requires to enable writes. */
-export const writesPhrase = 'allow-edit-and-add-actions';
+export const enableWritesPhrase = 'allow-edit-and-add-actions';
 
-const listed = 12;
+const maxListedChanges = 12;
 
 /**
  * Returns the confirmation for applying a plan, according to the cluster's protection level.
@@ -37,12 +37,12 @@ export function applyConfirmation(
   cluster: string,
   level: ProtectionLevel,
   expiresInMs: number | null,
-  shownName = cluster,
+  displayName = cluster,
 ): Confirmation {
-  const verdictCounts = countsOf(plan.verdicts);
-  const count = changesOf(verdictCounts);
-  const counts = countsSentence(verdictCounts);
-  const name = plainText(shownName, 60);
+  const verdictCounts = countVerdicts(plan.verdicts);
+  const count = countChanges(verdictCounts);
+  const counts = countsSummary(verdictCounts);
+  const name = plainText(displayName, 60);
   const planId = shortId(plan.plan_hash);
   if (level === 'protected')
     return {
@@ -58,32 +58,32 @@ export function applyConfirmation(
         changeTextMessages.typeClusterToApply({ cluster: name, expected: plainText(cluster, 60) }),
       ].join(' '),
       expected: cluster,
-      mistake: changeTextMessages.clusterNameMismatch(),
+      mismatchMessage: changeTextMessages.clusterNameMismatch(),
     };
   const summary = changeTextMessages.applySummary({ counts, cluster: name, level });
   return {
     kind: 'modal',
     title: changeTextMessages.applyQuestion({ count, cluster: name }),
-    detail: level === 'open' ? summary : [summary, '', ...consequences(plan)].join('\n'),
+    detail: level === 'open' ? summary : [summary, '', ...changeLines(plan)].join('\n'),
     button: changeTextMessages.applyButton({ count }),
   };
 }
 
 /** Returns the confirmation for enabling writes, which affects all users of the server. */
-export function writesConfirmation(connectionName: string): Confirmation {
+export function enableWritesConfirmation(connectionName: string): Confirmation {
   return {
     kind: 'typed',
     title: changeTextMessages.enableWritesTitle({ connection: plainText(connectionName, 60) }),
-    prompt: changeTextMessages.enableWritesPrompt({ phrase: writesPhrase }),
-    expected: writesPhrase,
-    mistake: changeTextMessages.phraseMismatch(),
+    prompt: changeTextMessages.enableWritesPrompt({ phrase: enableWritesPhrase }),
+    expected: enableWritesPhrase,
+    mismatchMessage: changeTextMessages.phraseMismatch(),
   };
 }
 
-function consequences(plan: PlanReply): string[] {
+function changeLines(plan: PlanReply): string[] {
   const verdicts = plan.verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
   const lines = verdicts
-    .slice(0, listed)
+    .slice(0, maxListedChanges)
     .flatMap((verdict) => [
       changeLine(verdict),
       ...(verdict.verdict === 'warning' && verdict.op !== 'delete' && verdict.message !== null
@@ -93,7 +93,7 @@ function consequences(plan: PlanReply): string[] {
         (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
       ),
     ]);
-  if (verdicts.length > listed) lines.push(changeTextMessages.andMore({ count: verdicts.length - listed }));
+  if (verdicts.length > maxListedChanges) lines.push(changeTextMessages.andMore({ count: verdicts.length - maxListedChanges }));
   lines.push('', changeTextMessages.guestsKeepRunning());
   if (verdicts.some(({ op }) => op === 'delete')) lines.push(changeTextMessages.deletionsNeedApproval());
   return lines;

@@ -5,7 +5,7 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
-import { intentSentence } from './intentErrors.ts';
+import { formatIntentError } from './intentErrors.ts';
 
 /** Polls each server for the user's identity, approval requests, runs and audit entries. */
 
@@ -34,13 +34,13 @@ export interface ChangesSnapshot {
 }
 
 /** Poll intervals: while a request or run is executing, while a view is visible, and in the background for the badge. */
-const busyEveryMs = 1_500;
-const seenEveryMs = 5_000;
-const restEveryMs = 30_000;
+const busyIntervalMs = 1_500;
+const visibleIntervalMs = 5_000;
+const idleIntervalMs = 30_000;
 
 /** Maximum length of each list. Open requests have a separate, higher limit, so that closed ones cannot displace them. */
 const maxRows = 100;
-const openRows = 500;
+const maxOpenRequests = 500;
 
 const openStates = ['pending', 'approved', 'executing'];
 const closedStates = ['rejected', 'succeeded', 'failed'];
@@ -61,7 +61,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   }
 
   protected override pauseMs(isWatched: boolean): number {
-    return !isWatched ? restEveryMs : this.#isBusy() ? busyEveryMs : seenEveryMs;
+    return !isWatched ? idleIntervalMs : this.#isBusy() ? busyIntervalMs : visibleIntervalMs;
   }
 
   #isBusy(): boolean {
@@ -72,57 +72,57 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   }
 
   protected override async read({ id, name, intent, clusterNameOf: nameCluster }: ChangesConnection): Promise<void> {
-    const before = this.known.get(id);
-    const start = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
+    const previous = this.known.get(id);
+    const identity = { connectionId: id, connectionName: name, clusterNameOf: nameCluster };
     try {
       const me = await intent.me();
       if (!me.intent_available) {
-        this.known.set(id, { ...start, ...nothing, me, isOffered: false, readAtMs: this.clock.now() });
+        this.known.set(id, { ...identity, ...emptySnapshot, me, isOffered: false, readAtMs: this.clock.now() });
         return;
       }
       // Each list can fail independently. A failed list keeps its previous rows.
-      const faults: string[] = [];
-      const reported = async <Row>(
+      const failures: string[] = [];
+      const rowsOrPrevious = async <Row>(
         request: Promise<Page<Row>>,
         known: readonly Row[] = [],
       ): Promise<readonly Row[]> =>
         request.then(
           (page) => page.rows,
           (error: unknown) => {
-            faults.push(intentSentence(error, name));
+            failures.push(formatIntentError(error, name));
             return known;
           },
         );
       // Older servers support only deletions and reject the `action` filter.
-      const which = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
+      const actionFilter = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
       const [open, closed, runs, entries] = await Promise.all([
-        reported(
-          intent.deletionRequests({ ...which, states: openStates, limit: openRows }),
-          before?.requests.filter(isOpen),
+        rowsOrPrevious(
+          intent.deletionRequests({ ...actionFilter, states: openStates, limit: maxOpenRequests }),
+          previous?.requests.filter(isOpen),
         ),
-        reported(
-          intent.deletionRequests({ ...which, states: closedStates, limit: maxRows }),
-          before?.requests.filter((request) => !isOpen(request)),
+        rowsOrPrevious(
+          intent.deletionRequests({ ...actionFilter, states: closedStates, limit: maxRows }),
+          previous?.requests.filter((request) => !isOpen(request)),
         ),
-        reported(intent.runs({ limit: maxRows }), before?.runs),
-        reported(intent.audit({ limit: maxRows }), before?.entries),
+        rowsOrPrevious(intent.runs({ limit: maxRows }), previous?.runs),
+        rowsOrPrevious(intent.audit({ limit: maxRows }), previous?.entries),
       ]);
       this.known.set(id, {
-        ...start,
+        ...identity,
         me,
         requests: [...open, ...closed],
         runs,
         entries,
-        readAtMs: faults.length === 0 ? this.clock.now() : (before?.readAtMs ?? null),
-        failure: faults[0] ?? null,
+        readAtMs: failures.length === 0 ? this.clock.now() : (previous?.readAtMs ?? null),
+        failure: failures[0] ?? null,
         isOffered: true,
       });
     } catch (error) {
-      const isOffered = isNotOffered(error) ? false : (before?.isOffered ?? null);
+      const isOffered = isNotOffered(error) ? false : (previous?.isOffered ?? null);
       this.known.set(id, {
-        ...(before ?? { ...start, ...nothing, me: null, readAtMs: null }),
+        ...(previous ?? { ...identity, ...emptySnapshot, me: null, readAtMs: null }),
         isOffered,
-        failure: isOffered === false ? null : intentSentence(error, name),
+        failure: isOffered === false ? null : formatIntentError(error, name),
       });
     }
   }
@@ -132,4 +132,4 @@ function isOpen({ state }: DeletionRequest): boolean {
   return openStates.includes(state);
 }
 
-const nothing = { requests: [], runs: [], entries: [], failure: null } as const;
+const emptySnapshot = { requests: [], runs: [], entries: [], failure: null } as const;

@@ -3,7 +3,7 @@ import type { ActionPermission, DeletionRequest } from '../../contract/intent/de
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { guestLabel } from './guestLabel.ts';
+import { requestGuestLabel } from './guestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { actionMessagesOf } from './requestWords.ts';
 import { runStateMessages } from './runStateMessages.ts';
@@ -103,11 +103,11 @@ function failedState(request: DeletionRequest): StateView {
 }
 
 /** Formats the result of a request for a notification. The server's error or warning replaces the generic explanation. */
-export function endSentence(request: DeletionRequest): string {
+export function requestResultText(request: DeletionRequest): string {
   const { label, explanation } = deletionState(request);
   const serverMessage = request.error ?? request.warning;
   const details = serverMessage === null ? explanation : plainText(serverMessage, 300);
-  return requestStateMessages.result({ guest: guestLabel(request), state: label, details });
+  return requestStateMessages.result({ guest: requestGuestLabel(request), state: label, details });
 }
 
 /** Whether the current user may approve a pending request. Returns `false` if the server did not report it. */

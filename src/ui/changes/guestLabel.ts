@@ -6,7 +6,7 @@ import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planWords.ts';
 
 /** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
-export function guestLabel(request: DeletionRequest): string {
+export function requestGuestLabel(request: DeletionRequest): string {
   const guest = changeLabel(request);
   return request.cluster === null
     ? guest
@@ -17,7 +17,7 @@ export function guestLabel(request: DeletionRequest): string {
  * Replaces the cluster key of a request with its display name. The result is for display only and must not be sent to
  * a server.
  */
-export function asShown(model: FleetModel, connectionId: string, request: DeletionRequest): DeletionRequest {
+export function withClusterDisplayName(model: FleetModel, connectionId: string, request: DeletionRequest): DeletionRequest {
   const { cluster } = request;
   return cluster === null ? request : { ...request, cluster: clusterNameByKey(model, connectionId, cluster) };
 }

@@ -5,7 +5,7 @@ import { formatFleetError } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
-export function intentSentence(error: unknown, connectionName: string): string {
+export function formatIntentError(error: unknown, connectionName: string): string {
   if (error instanceof ServerRejectionError) return `${plainText(connectionName, 60)}: ${error.message}`;
   const failure = toFleetError(error);
   if (failure.code === 'notOffered')

@@ -46,7 +46,7 @@ export interface RunHandlers {
    * Called once, unless the subscription was disposed first. The argument is the error, or `null` if the stream ended
    * normally.
    */
-  readonly onEnd: (trouble: string | null) => void;
+  readonly onEnd: (failure: string | null) => void;
 }
 
 /** Thrown when the server received a request and rejected it, so no changes were made. */

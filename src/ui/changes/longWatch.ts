@@ -21,7 +21,7 @@ export interface LongWatchOptions {
   /** Resolves when the operation has finished or can no longer be observed. */
   readonly ended: Promise<unknown>;
   /** Shows the progress until the promise resolves. */
-  readonly show: (until: Promise<unknown>) => PromiseLike<unknown>;
+  readonly showProgress: (until: Promise<unknown>) => PromiseLike<unknown>;
   /** Shows the prompt. Resolves with `undefined` if the user dismisses it. */
   readonly prompt: (watchedMs: number) => PromiseLike<LongWatchButton | undefined>;
   readonly openLog: () => PromiseLike<unknown>;
@@ -32,33 +32,33 @@ export interface LongWatchOptions {
  * passes. The progress stays visible, because the editor hides prompts after a few seconds and a dismissed prompt
  * must not stop the watch. `stopped` means that the outcome is unknown.
  */
-export async function watchLong(options: LongWatchOptions): Promise<'ended' | 'stopped'> {
-  const { clock, limitMs, ended, show, prompt, openLog } = options;
-  const beganMs = clock.monotonicMs();
-  let isOver = false;
+export async function watchWithPrompt(options: LongWatchOptions): Promise<'ended' | 'stopped'> {
+  const { clock, limitMs, ended, showProgress, prompt, openLog } = options;
+  const startedMs = clock.monotonicMs();
+  let isFinished = false;
   let stop = (): void => undefined;
-  const over = new Promise<'ended' | 'stopped'>((resolve) => {
+  const result = new Promise<'ended' | 'stopped'>((resolve) => {
     stop = () => resolve('stopped');
     void ended.then(() => resolve('ended'));
   });
   const promptOnce = async (): Promise<void> => {
-    const choice = await prompt(clock.monotonicMs() - beganMs);
+    const choice = await prompt(clock.monotonicMs() - startedMs);
     // The prompt can still be visible after the operation has finished, and its button must still open the log.
     if (choice === runStateMessages.openTaskLog()) await openLog();
-    if (isOver) return;
+    if (isFinished) return;
     if (choice === runStateMessages.openTaskLog()) return promptOnce();
     if (choice === runStateMessages.stopWatching()) stop();
     if (choice === runStateMessages.keepWaiting()) timer = schedulePrompt();
   };
   const schedulePrompt = (): Disposable => clock.setTimeout(() => void promptOnce(), limitMs);
   let timer = schedulePrompt();
-  await show(over);
-  isOver = true;
+  await showProgress(result);
+  isFinished = true;
   timer.dispose();
-  return over;
+  return result;
 }
 
 /** Formats the prompt for an operation that is still running after the given duration. */
-export function longWatchSentence(subject: string, duration: string): string {
+export function longWatchText(subject: string, duration: string): string {
   return runStateMessages.stillRunning({ subject, duration });
 }

@@ -5,7 +5,7 @@ import { operationLabels } from '../../domain/text/verbWords.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planWords.ts';
 import { runStateMessages } from './runStateMessages.ts';
-import { isItemEnded, isItemGood, runItemState } from './runStates.ts';
+import { isItemEnded, isItemSuccessful, runItemState } from './runStates.ts';
 
 /** Formats the titles and results of runs that consist of operations. */
 
@@ -24,10 +24,10 @@ const changeNames = {
 } as const;
 
 /** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
-export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | null {
+export function runTitle({ results }: Pick<IntentRun, 'results'>): string | null {
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
-  const count = subjects(results);
+  const count = countSubjects(results);
   const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
   const [first = '', second, third] = new Set(
@@ -59,24 +59,24 @@ export function itemLabel(item: ItemSubject): string {
  *
  * @param doing the purpose of the run, such as "Draining node pve3"
  */
-export function operatedSentence({ results }: Pick<IntentRun, 'results'>, doing: string): string {
+export function operationResultText({ results }: Pick<IntentRun, 'results'>, activity: string): string {
   const [first] = results;
-  if (results.length === 1 && first !== undefined) return itemSentence(first);
-  const succeeded = results.filter(isItemGood).length;
+  if (results.length === 1 && first !== undefined) return itemResultText(first);
+  const succeeded = results.filter(isItemSuccessful).length;
   const failed = results.find(
-    (item) => isItemEnded(item) && !isItemGood(item) && item.status !== 'cancelled',
+    (item) => isItemEnded(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   const last = results.at(-1);
   // Several steps on one guest are reported as one operation.
-  if (subjects(results) === 1 && last !== undefined) return itemSentence(failed ?? last);
+  if (countSubjects(results) === 1 && last !== undefined) return itemResultText(failed ?? last);
   const canceled = results.filter(({ status }) => status === 'cancelled').length;
   const formatCounts =
     first !== undefined && isNodeItem(first)
       ? runStateMessages.nodesCompleted
       : runStateMessages.guestsCompleted;
   return [
-    formatCounts({ activity: doing, succeeded, total: results.length }),
-    failed === undefined ? null : itemSentence(failed),
+    formatCounts({ activity, succeeded, total: results.length }),
+    failed === undefined ? null : itemResultText(failed),
     canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
   ]
     .filter((part) => part !== null)
@@ -95,11 +95,11 @@ function isNodeItem(item: ItemSubject): boolean {
 }
 
 /** Counts the distinct guests or nodes of a run. */
-function subjects(results: IntentRun['results']): number {
+function countSubjects(results: IntentRun['results']): number {
   return new Set(results.map(itemLabel)).size;
 }
 
-function itemSentence(item: RunItem): string {
+function itemResultText(item: RunItem): string {
   const message = plainText(item.message ?? '', 500);
   return `${itemLabel(item)}: ${message === '' ? `${runItemState(item).label}.` : message}`;
 }

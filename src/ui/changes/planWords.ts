@@ -28,11 +28,11 @@ export function changeLabel({
 
 /** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */
 export function changeText({ key, before, after }: PlanChange): string {
-  const short = (value: string): string => plainText(value, 60);
-  if (before === null) return after === null ? plainText(key, 60) : `${plainText(key, 60)} ${short(after)}`;
+  const truncate = (value: string): string => plainText(value, 60);
+  if (before === null) return after === null ? plainText(key, 60) : `${plainText(key, 60)} ${truncate(after)}`;
   return after === null
     ? changeTextMessages.keyRemoved({ key: plainText(key, 60) })
-    : `${plainText(key, 60)} ${short(before)} → ${short(after)}`;
+    : `${plainText(key, 60)} ${truncate(before)} → ${truncate(after)}`;
 }
 
 /** Returns the server's description of an HA consequence, or a fallback if it sent none. */
@@ -62,7 +62,7 @@ export interface PlanCounts {
 }
 
 /** Counts the verdicts of a plan by kind. */
-export function countsOf(verdicts: readonly PlanVerdict[]): PlanCounts {
+export function countVerdicts(verdicts: readonly PlanVerdict[]): PlanCounts {
   const counts = { create: 0, update: 0, delete: 0, blocked: 0, noChange: 0, warnings: 0, unknown: 0 };
   for (const verdict of verdicts) {
     if (verdict.verdict === 'blocked') counts.blocked += 1;
@@ -76,7 +76,7 @@ export function countsOf(verdicts: readonly PlanVerdict[]): PlanCounts {
 }
 
 /** Returns the number of changes that applying the plan would make. */
-export function changesOf(counts: PlanCounts): number {
+export function countChanges(counts: PlanCounts): number {
   return counts.create + counts.update + counts.delete;
 }
 
@@ -91,7 +91,7 @@ export function countsText(counts: PlanCounts): string {
 }
 
 /** Formats the changes and warnings for a confirmation: "2 to create, 1 deletion request, 1 warning". */
-export function countsSentence(counts: PlanCounts): string {
+export function countsSummary(counts: PlanCounts): string {
   const changes = joinCounts(changeCounts(counts));
   return counts.warnings === 0
     ? changes

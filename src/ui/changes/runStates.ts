@@ -125,15 +125,15 @@ export function outcomeState(outcome: RunItem['outcome']): StateView | null {
 }
 
 /** Whether an item succeeded, needed no change, or created an approval request. */
-export function isItemGood(item: Pick<RunItem, 'status'>): boolean {
+export function isItemSuccessful(item: Pick<RunItem, 'status'>): boolean {
   return (
     item.status === 'succeeded' || item.status === 'skipped' || item.status === 'delete-pending-approval'
   );
 }
 
 /** Whether all items of a run were successful and had no warnings. */
-export function isRunGood({ results }: Pick<IntentRun, 'results'>): boolean {
-  return results.every((item) => isItemGood(item) && item.outcome !== 'done_with_warnings');
+export function isRunSuccessful({ results }: Pick<IntentRun, 'results'>): boolean {
+  return results.every((item) => isItemSuccessful(item) && item.outcome !== 'done_with_warnings');
 }
 
 /** Whether an item has a final status. */
@@ -251,7 +251,7 @@ function succeededRunState({ results }: IntentRun): StateView {
 
 function partialRunState({ results }: IntentRun): StateView {
   const total = results.length;
-  const succeeded = results.filter(isItemGood).length;
+  const succeeded = results.filter(isItemSuccessful).length;
   const unknown = results.filter(({ status }) => status === 'outcome_unknown').length;
   if (unknown === total)
     return stateView(

@@ -3,11 +3,11 @@ import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
-import { guestLabel } from './guestLabel.ts';
+import { requestGuestLabel } from './guestLabel.ts';
 import { operationName } from './operateWords.ts';
 import { changeLabel } from './planWords.ts';
 import { actionMessagesOf } from './requestWords.ts';
-import { isItemGood } from './runStates.ts';
+import { isItemSuccessful } from './runStates.ts';
 import { taskLogTextMessages } from './taskLogTextMessages.ts';
 
 /** Finds the Proxmox tasks of runs and approval requests, and formats their logs as documents. */
@@ -31,11 +31,11 @@ export function taskOfRequest(
  * `null` if the run has started no task.
  */
 export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddress | null {
-  const begun = (run?.results ?? []).filter(({ proxmox_upid: upid }) => upid !== null);
+  const started = (run?.results ?? []).filter(({ proxmox_upid: upid }) => upid !== null);
   const item =
-    begun.find(({ status }) => status === 'running') ??
-    begun.find((one) => !isItemGood(one) || one.outcome === 'done_with_warnings') ??
-    begun.at(-1);
+    started.find(({ status }) => status === 'running') ??
+    started.find((candidate) => !isItemSuccessful(candidate) || candidate.outcome === 'done_with_warnings') ??
+    started.at(-1);
   return run?.cluster == null || item?.proxmox_upid == null
     ? null
     : { connectionId, cluster: run.cluster, upid: item.proxmox_upid };
@@ -52,10 +52,10 @@ export function knownTasks(snapshot: {
   const requestTasks = snapshot.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     if (address === null) return [];
-    const guest = guestLabel({ ...request, cluster: nameCluster(address.cluster) });
+    const guest = requestGuestLabel({ ...request, cluster: nameCluster(address.cluster) });
     return [{ label: actionMessagesOf(request).command({ guest }), address }];
   });
-  const applied = snapshot.runs.flatMap(({ cluster, results }) =>
+  const runTasks = snapshot.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): KnownTask[] =>
       cluster === null || item.proxmox_upid === null
         ? []
@@ -71,7 +71,7 @@ export function knownTasks(snapshot: {
           ],
     ),
   );
-  return [...requestTasks, ...applied].sort((a, b) => begunS(b) - begunS(a));
+  return [...requestTasks, ...runTasks].sort((a, b) => startedAtS(b) - startedAtS(a));
 }
 
 /** Returns the title of a task's log document: "qmclone 9000 on pve1". */
@@ -116,7 +116,7 @@ function statusText({ state, exit_status: exitStatus }: TaskLog): string {
 }
 
 /** Parses the start time from a task's UPID. Returns 0 if it has none, which sorts the task last. */
-function begunS({ address }: KnownTask): number {
+function startedAtS({ address }: KnownTask): number {
   const seconds = Number.parseInt(address.upid.split(':')[4] ?? '', 16);
   return Number.isFinite(seconds) ? seconds : 0;
 }

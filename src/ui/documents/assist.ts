@@ -1,25 +1,25 @@
 import type { SchemaNode } from './documentSchema.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
-import { fieldsAt, namedValues, schemasAt, typeText } from './schemaGuide.ts';
-import { readSource, type SourcePath, type SourceRange } from './sourceTree.ts';
+import { fieldsAt, allowedValues, schemasAt, typeText } from './schemaGuide.ts';
+import { parseSource, type SourcePath, type SourceRange } from './sourceTree.ts';
 
 /** Completions and hovers for intent documents. */
 
 /** Provides the clusters, nodes and guests to suggest as values. */
-export interface IntentFacts {
-  clusters(): readonly FactValue[];
-  nodes(cluster: string): readonly FactValue[];
-  guests(cluster: string): readonly GuestFact[];
+export interface CompletionSource {
+  clusters(): readonly Suggestion[];
+  nodes(cluster: string): readonly Suggestion[];
+  guests(cluster: string): readonly GuestSuggestion[];
 }
 
 /** A suggested VMID. */
-export interface GuestFact extends FactValue {
+export interface GuestSuggestion extends Suggestion {
   readonly kind: 'qemu' | 'lxc' | null;
   readonly template: boolean;
 }
 
-export interface FactValue {
+export interface Suggestion {
   readonly value: string;
   readonly detail: string;
 }
@@ -51,15 +51,15 @@ export function hoverAt(
   offset: number,
   schema: SchemaNode,
 ): IntentHover | null {
-  const source = readSource(text, language);
-  const place = source.at(offset);
-  if (place === null || place.part === 'collection') return null;
-  const [found] = schemasAt(schema, place.path, source.value).filter(
+  const source = parseSource(text, language);
+  const location = source.at(offset);
+  if (location === null || location.part === 'collection') return null;
+  const [found] = schemasAt(schema, location.path, source.value).filter(
     ({ description }) => description !== undefined,
   );
   if (found === undefined) return null;
-  const name = place.path.filter((step) => typeof step === 'string').at(-1);
-  return { markdown: `**${name}** · ${typeText(found)}\n\n${found.description}`, range: place.range };
+  const name = location.path.filter((step) => typeof step === 'string').at(-1);
+  return { markdown: `**${name}** · ${typeText(found)}\n\n${found.description}`, range: location.range };
 }
 
 /**
@@ -71,16 +71,16 @@ export function completionsAt(
   language: IntentLanguage,
   offset: number,
   schema: SchemaNode,
-  facts: IntentFacts,
+  fleet: CompletionSource,
 ): IntentCompletion[] {
-  return language === 'json' ? jsonValues(text, offset, facts) : yamlOffers(text, offset, schema, facts);
+  return language === 'json' ? jsonCompletions(text, offset, fleet) : yamlCompletions(text, offset, schema, fleet);
 }
 
-function yamlOffers(
+function yamlCompletions(
   text: string,
   offset: number,
   schema: SchemaNode,
-  facts: IntentFacts,
+  fleet: CompletionSource,
 ): IntentCompletion[] {
   const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
   const lineBreak = text.indexOf('\n', offset);
@@ -96,15 +96,15 @@ function yamlOffers(
   const space = lead.endsWith('-') ? ' ' : '';
   const rest = isValue ? text.slice(range.end) : text.slice(range.end).replace(/^:?[^\n]*/, '');
   const probe = `${text.slice(0, range.start)}${space}${caretPlaceholder}${isValue ? '' : ': null'}${rest}`;
-  const source = readSource(probe, 'yaml');
-  const place = source.at(range.start + space.length);
-  if (place === null) return [];
-  const { path } = place;
-  if (isValue) return values(path, source.value, schema, facts, range, space);
+  const source = parseSource(probe, 'yaml');
+  const location = source.at(range.start + space.length);
+  if (location === null) return [];
+  const { path } = location;
+  if (isValue) return valueCompletions(path, source.value, schema, fleet, range, space);
   const owner = path.slice(0, -1);
-  const written = ownerKeys(source.value, owner);
+  const existingKeys = ownerKeys(source.value, owner);
   const keys = fieldsAt(schema, owner, source.value)
-    .filter(({ key }) => !written.has(key))
+    .filter(({ key }) => !existingKeys.has(key))
     .map((field): IntentCompletion => {
       // The editor repeats only the line's leading whitespace, so lines after "- " need extra indentation.
       const insert = keyInsert(field.key, field.schema, lead.trimStart().replace(/-$/, '- ').length);
@@ -120,7 +120,7 @@ function yamlOffers(
       };
     });
   // The caret is at the start of a list entry that is a scalar rather than a mapping.
-  return keys.length > 0 ? keys : values(owner, source.value, schema, facts, range, space);
+  return keys.length > 0 ? keys : valueCompletions(owner, source.value, schema, fleet, range, space);
 }
 
 /** Returns the snippet for a new key. Lists and mappings continue on an indented line. */
@@ -128,38 +128,38 @@ function keyInsert(key: string, schema: SchemaNode, indent: number): string {
   const inner = `${key}:\n${' '.repeat(indent + 2)}`;
   if (schema.type === 'array') return `${inner}- $0`;
   if (schema.type === 'object') return `${inner}$0`;
-  const [only, ...others] = namedValues(schema);
+  const [only, ...others] = allowedValues(schema);
   return only !== undefined && others.length === 0 ? `${key}: ${String(only)}` : `${key}: $0`;
 }
 
-function values(
+function valueCompletions(
   path: SourcePath,
   root: unknown,
   schema: SchemaNode,
-  facts: IntentFacts,
+  fleet: CompletionSource,
   range: SourceRange,
   space: string,
 ): IntentCompletion[] {
-  const known = factValues(path, root, facts);
-  if (known !== null) return known.map(({ value, detail }) => offer('fact', value, detail, '', range, space));
+  const known = fleetSuggestions(path, root, fleet);
+  if (known !== null) return known.map(({ value, detail }) => toCompletion('fact', value, detail, '', range, space));
   const key = path.at(-1);
   const owner = typeof key === 'string' ? path.slice(0, -1) : path;
-  const forms =
+  const variants =
     typeof key === 'string'
       ? fieldsAt(schema, owner, withoutCaret(root, path)).flatMap((field) =>
           field.key === key ? [field.schema] : [],
         )
       : schemasAt(schema, path, root);
   const seen = new Set<string>();
-  return forms.flatMap((form) =>
-    namedValues(form)
+  return variants.flatMap((variant) =>
+    allowedValues(variant)
       .map(String)
       .filter((value) => !seen.has(value) && seen.add(value))
-      .map((value) => offer('value', value, '', form.description ?? '', range, space)),
+      .map((value) => toCompletion('value', value, '', variant.description ?? '', range, space)),
   );
 }
 
-function offer(
+function toCompletion(
   kind: 'value' | 'fact',
   value: string,
   detail: string,
@@ -171,20 +171,20 @@ function offer(
 }
 
 /** Returns the clusters, nodes or guests to suggest at a path; `null` if the path takes other values. */
-function factValues(path: SourcePath, root: unknown, facts: IntentFacts): readonly FactValue[] | null {
-  if (path.length === 1 && path[0] === 'cluster') return facts.clusters();
+function fleetSuggestions(path: SourcePath, root: unknown, fleet: CompletionSource): readonly Suggestion[] | null {
+  if (path.length === 1 && path[0] === 'cluster') return fleet.clusters();
   if (path.length !== 3 || path[0] !== 'guests') return null;
-  const cluster = textIn(root, 'cluster');
+  const cluster = stringAt(root, 'cluster');
   const guest = guestAt(root, path[1]);
-  const op = textIn(guest, 'op');
-  const kind = textIn(guest, 'kind');
-  const guests = (): readonly GuestFact[] =>
+  const op = stringAt(guest, 'op');
+  const kind = stringAt(guest, 'kind');
+  const guests = (): readonly GuestSuggestion[] =>
     cluster === null
       ? []
-      : facts.guests(cluster).filter((known) => kind === null || known.kind === null || known.kind === kind);
+      : fleet.guests(cluster).filter((known) => kind === null || known.kind === null || known.kind === kind);
   switch (path[2]) {
     case 'node':
-      return cluster === null ? [] : facts.nodes(cluster);
+      return cluster === null ? [] : fleet.nodes(cluster);
     case 'template_vmid':
       return guests().filter(({ template }) => template);
     case 'vmid':
@@ -194,14 +194,14 @@ function factValues(path: SourcePath, root: unknown, facts: IntentFacts): readon
   }
 }
 
-function jsonValues(text: string, offset: number, facts: IntentFacts): IntentCompletion[] {
-  const source = readSource(text, 'json');
-  const place = source.at(offset);
-  if (place?.part !== 'value') return [];
-  const known = factValues(place.path, source.value, facts) ?? [];
-  const quoted = place.path.at(-1) === 'cluster' || place.path.at(-1) === 'node';
+function jsonCompletions(text: string, offset: number, fleet: CompletionSource): IntentCompletion[] {
+  const source = parseSource(text, 'json');
+  const location = source.at(offset);
+  if (location?.part !== 'value') return [];
+  const known = fleetSuggestions(location.path, source.value, fleet) ?? [];
+  const quoted = location.path.at(-1) === 'cluster' || location.path.at(-1) === 'node';
   return known.map(({ value, detail }) => ({
-    ...offer('fact', value, detail, '', place.range, ''),
+    ...toCompletion('fact', value, detail, '', location.range, ''),
     insert: quoted ? JSON.stringify(value) : value,
   }));
 }
@@ -231,7 +231,7 @@ function guestAt(root: unknown, index: string | number | undefined): unknown {
   return typeof index === 'number' ? (root.guests[index] as unknown) : undefined;
 }
 
-function textIn(owner: unknown, key: string): string | null {
+function stringAt(owner: unknown, key: string): string | null {
   if (typeof owner !== 'object' || owner === null) return null;
   const value = (owner as Readonly<Record<string, unknown>>)[key];
   return typeof value === 'string' && value !== caretPlaceholder ? value : null;

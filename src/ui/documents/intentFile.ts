@@ -3,9 +3,9 @@ export type IntentLanguage = 'yaml' | 'json';
 
 /** Returns the format of an intent document from its file name; `null` for any other file. */
 export function intentLanguageOf(fileName: string): IntentLanguage | null {
-  const ending = /\.proxbox-intent\.(ya?ml|json)$/i.exec(fileName)?.[1]?.toLowerCase();
-  if (ending === undefined) return null;
-  return ending === 'json' ? 'json' : 'yaml';
+  const extension = /\.proxbox-intent\.(ya?ml|json)$/i.exec(fileName)?.[1]?.toLowerCase();
+  if (extension === undefined) return null;
+  return extension === 'json' ? 'json' : 'yaml';
 }
 
 /** The glob that matches all intent documents, for file searches and language features. */

@@ -8,7 +8,7 @@ import type { SourcePath } from './sourceTree.ts';
 /** Converts Zod validation issues into readable problems for an intent document. */
 
 /** A schema violation with its message and location. */
-export interface IssueProblem {
+export interface SchemaProblem {
   readonly code: string;
   readonly message: string;
   readonly path: SourcePath;
@@ -17,15 +17,15 @@ export interface IssueProblem {
 }
 
 /** Returns the schema violations of a document. For each path, only the last and most specific issue is kept. */
-export function issueProblems(error: z.ZodError, value: unknown): IssueProblem[] {
+export function schemaProblems(error: z.ZodError, value: unknown): SchemaProblem[] {
   const problems = error.issues.flatMap((issue) => problemsOf(issue, [], value));
   return [...new Map(problems.map((problem) => [JSON.stringify(problem.path), problem])).values()];
 }
 
-function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown): IssueProblem[] {
-  const path = [...above, ...issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step))];
+function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unknown): SchemaProblem[] {
+  const path = [...parentPath, ...issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step))];
   const field = fieldName(path);
-  const problem = (message: string, code: string = issue.code): IssueProblem[] => [
+  const problem = (message: string, code: string = issue.code): SchemaProblem[] => [
     { code, message, path, at: 'value' },
   ];
   switch (issue.code) {
@@ -47,7 +47,7 @@ function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown):
     case 'invalid_value':
       if (valueAt(value, path) === undefined)
         return problem(intentEditorMessages.missing({ field }), 'missing');
-      return problem(intentEditorMessages.invalidChoice({ field, values: oneOf(issue.values) }));
+      return problem(intentEditorMessages.invalidChoice({ field, values: formatAlternatives(issue.values) }));
     case 'invalid_union': {
       // A guest's `op` selects its schema variant, so report the problem there. Other unions are reported as a whole.
       if ('discriminator' in issue && issue.discriminator === 'op') {
@@ -57,7 +57,7 @@ function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown):
         return [
           {
             code: missing ? 'missing' : 'invalid_value',
-            message: format({ field: 'op', values: oneOf(intentOps) }),
+            message: format({ field: 'op', values: formatAlternatives(intentOps) }),
             path: opPath,
             at: 'value',
           },
@@ -73,7 +73,7 @@ function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown):
       return problem(limitErrors[limitKind(issue.origin)].min({ field, limit: String(issue.minimum) }));
     case 'too_big': {
       const message = limitErrors[limitKind(issue.origin)].max({ field, limit: String(issue.maximum) });
-      const hint = inBytes(path.at(-1), valueAt(value, path));
+      const hint = unitHint(path.at(-1), valueAt(value, path));
       return problem(hint === null ? message : `${message} ${hint}`);
     }
     default:
@@ -103,7 +103,7 @@ function limitKind(origin: string): keyof typeof limitErrors {
 }
 
 /** Suggests the value in the field's unit if a size appears to be given in bytes; otherwise returns `null`. */
-function inBytes(field: string | number | undefined, value: unknown): string | null {
+function unitHint(field: string | number | undefined, value: unknown): string | null {
   const [bytes, unit] =
     field === 'memory_mib' || field === 'swap'
       ? [1024 ** 2, 'MiB']
@@ -131,7 +131,7 @@ function fieldName(path: SourcePath): string {
   return path.length > 0 ? intentEditorMessages.theGuest() : intentEditorMessages.theDocument();
 }
 
-function oneOf(values: readonly unknown[]): string {
+function formatAlternatives(values: readonly unknown[]): string {
   const names = values.map(String);
   const last = names.pop() ?? '';
   return names.length === 0 ? last : intentEditorMessages.alternatives({ values: names.join(', '), last });

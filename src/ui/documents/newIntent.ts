@@ -7,7 +7,7 @@ import { intentEditorMessages } from './intentEditorMessages.ts';
 /** Templates for new intent documents. */
 
 /** The values for the first guest of a new document, chosen so that the document can be planned without edits. */
-export interface NewIntentPlace {
+export interface NewIntentDefaults {
   /** Cluster key. */
   readonly cluster: string;
   readonly node: string;
@@ -25,7 +25,7 @@ export interface ExampleGuest {
 }
 
 /** Chooses the values from the cluster's current state, and falls back to Proxmox's default names. */
-export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined): NewIntentPlace {
+export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefined): NewIntentDefaults {
   const store = entry?.connection.connection.store;
   const nodes = [...(store?.list('nodes').values() ?? [])].filter((node) => node.cluster === cluster);
   const guests = [...(store?.list('guests').values() ?? [])].filter((guest) => guest.cluster === cluster);
@@ -33,7 +33,7 @@ export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined)
   const used = new Set(guests.map(({ vmid }) => vmid));
   let vmid = 100;
   while (used.has(vmid)) vmid += 1;
-  const withDisks = new Set(
+  const storagesWithDisks = new Set(
     guests.flatMap(({ ties }) =>
       (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
     ),
@@ -46,22 +46,22 @@ export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined)
   const examples = [changed, removed]
     .filter((guest) => guest !== undefined)
     .map(({ kind, vmid: number, name }) => ({ kind, vmid: number, name }));
-  return { cluster, node: node?.name ?? 'pve1', vmid, storage: storageOf(node, withDisks), examples };
+  return { cluster, node: node?.name ?? 'pve1', vmid, storage: defaultStorage(node, storagesWithDisks), examples };
 }
 
 /** Prefers a storage that already holds guest disks, then any except `local`, which by default cannot hold disks. */
-function storageOf(node: ClusterNode | undefined, withDisks: ReadonlySet<string>): string {
+function defaultStorage(node: ClusterNode | undefined, storagesWithDisks: ReadonlySet<string>): string {
   const names = (node?.storages ?? []).filter(({ available }) => available === true).map(({ name }) => name);
-  return names.find((name) => withDisks.has(name)) ?? names.find((name) => name !== 'local') ?? 'local-lvm';
+  return names.find((name) => storagesWithDisks.has(name)) ?? names.find((name) => name !== 'local') ?? 'local-lvm';
 }
 
 /** Used in the examples when the cluster has no known guests. */
-const unknownGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
+const placeholderGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
 
 /** Returns a new document that creates one guest and shows the other operations as comments. */
-export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentPlace): string {
-  const [changed = unknownGuest, removed = changed] = examples;
-  const named = ({ vmid: number, name }: ExampleGuest): string =>
+export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentDefaults): string {
+  const [changed = placeholderGuest, removed = changed] = examples;
+  const vmidWithName = ({ vmid: number, name }: ExampleGuest): string =>
     name === null ? String(number) : `${number} # ${plainText(name, 60)}`;
   return `# ${intentEditorMessages.newDocumentComment()}
 version: 1
@@ -80,13 +80,13 @@ guests:
   # ${intentEditorMessages.updateComment()}
   # - op: update
   #   kind: ${changed.kind}
-  #   vmid: ${named(changed)}
+  #   vmid: ${vmidWithName(changed)}
   #   tags: [web]
 
   # ${intentEditorMessages.deleteComment()}
   # - op: delete
   #   kind: ${removed.kind}
-  #   vmid: ${named(removed)}
+  #   vmid: ${vmidWithName(removed)}
   #   reason: decommissioned
 `;
 }

@@ -2,13 +2,13 @@ import type * as z from 'zod';
 import { type IntentDocument, intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
-import { issueProblems } from './issueWords.ts';
-import { readSource, type SourcePath, type SourceRange, type SourceTree } from './sourceTree.ts';
+import { schemaProblems } from './issueWords.ts';
+import { parseSource, type SourcePath, type SourceRange, type SourceTree } from './sourceTree.ts';
 
 /** Parses and validates intent documents. */
 
 /** A problem in a document, with its location. */
-export interface IntentFinding {
+export interface IntentDiagnostic {
   readonly severity: 'error' | 'warning' | 'information';
   /** A stable code. Diagnostics from a plan use the server's code. */
   readonly code: string;
@@ -27,18 +27,18 @@ export interface IntentFinding {
 }
 
 /** The result of parsing. `document` is set only if there are no errors. */
-export interface ReadIntent {
+export interface ParsedIntent {
   readonly document: IntentDocument | null;
   /** The cluster key, which may be available even if the document has errors. */
   readonly cluster: string | null;
-  readonly findings: readonly IntentFinding[];
+  readonly findings: readonly IntentDiagnostic[];
   readonly source: SourceTree;
 }
 
 /** Parses a document and runs all checks that do not need a server. */
-export function readIntent(text: string, language: IntentLanguage): ReadIntent {
-  const source = readSource(text, language);
-  const findings: IntentFinding[] = source.faults.map(({ message, range }) => ({
+export function parseIntent(text: string, language: IntentLanguage): ParsedIntent {
+  const source = parseSource(text, language);
+  const findings: IntentDiagnostic[] = source.errors.map(({ message, range }) => ({
     severity: 'error',
     code: 'syntax',
     message,
@@ -46,11 +46,11 @@ export function readIntent(text: string, language: IntentLanguage): ReadIntent {
     range,
     origin: 'syntax',
   }));
-  const cluster = textAt(source.value, 'cluster');
+  const cluster = stringAt(source.value, 'cluster');
   if (source.value === undefined || source.value === null) {
     if (findings.length === 0)
       findings.push(
-        schemaFinding(source, {
+        schemaDiagnostic(source, {
           code: 'empty',
           message: intentEditorMessages.emptyDocument(),
           path: [],
@@ -61,20 +61,20 @@ export function readIntent(text: string, language: IntentLanguage): ReadIntent {
   }
   const parsed = intentDocumentSchema.safeParse(source.value);
   // After a syntax error the parsed data is unreliable and would cause false schema errors.
-  if (!parsed.success && findings.length === 0) findings.push(...schemaFindings(parsed.error, source));
-  findings.push(...repeatedVmids(source));
+  if (!parsed.success && findings.length === 0) findings.push(...schemaDiagnostics(parsed.error, source));
+  findings.push(...duplicateVmids(source));
   const usable = parsed.success && findings.every(({ severity }) => severity !== 'error');
   return { document: usable ? parsed.data : null, cluster, findings, source };
 }
 
-function schemaFindings(error: z.ZodError, source: SourceTree): IntentFinding[] {
-  return issueProblems(error, source.value).map((problem) => schemaFinding(source, problem));
+function schemaDiagnostics(error: z.ZodError, source: SourceTree): IntentDiagnostic[] {
+  return schemaProblems(error, source.value).map((problem) => schemaDiagnostic(source, problem));
 }
 
-function schemaFinding(
+function schemaDiagnostic(
   source: SourceTree,
   problem: { code: string; message: string; path: SourcePath; at: 'key' | 'value' },
-): IntentFinding {
+): IntentDiagnostic {
   const { code, message, path, at } = problem;
   return {
     severity: 'error',
@@ -87,9 +87,9 @@ function schemaFinding(
 }
 
 /** Reports guests that appear twice, because the result would depend on the order of their entries. */
-function repeatedVmids(source: SourceTree): IntentFinding[] {
+function duplicateVmids(source: SourceTree): IntentDiagnostic[] {
   const first = new Map<number, number>();
-  const findings: IntentFinding[] = [];
+  const findings: IntentDiagnostic[] = [];
   for (const [index, guest] of guestsOf(source.value).entries()) {
     const vmid = typeof guest === 'object' && guest !== null && 'vmid' in guest ? guest.vmid : undefined;
     if (typeof vmid !== 'number') continue;
@@ -120,7 +120,7 @@ function guestsOf(value: unknown): readonly unknown[] {
   return Array.isArray(value.guests) ? value.guests : [];
 }
 
-function textAt(value: unknown, key: string): string | null {
+function stringAt(value: unknown, key: string): string | null {
   if (typeof value !== 'object' || value === null) return null;
   const found = (value as Readonly<Record<string, unknown>>)[key];
   return typeof found === 'string' && found !== '' ? found : null;

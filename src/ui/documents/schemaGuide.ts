@@ -16,34 +16,34 @@ export interface SchemaField {
  * another `op`, are omitted unless all of them do.
  */
 export function schemasAt(root: SchemaNode, path: SourcePath, value: unknown): SchemaNode[] {
-  let forms = fitting(root, value);
+  let variants = matchingVariants(root, value);
   let inner: unknown = value;
   for (const step of path) {
     inner = stepInto(inner, step);
-    forms = forms.flatMap((form) => {
-      const next = typeof step === 'number' ? form.items : childOf(form, step);
-      return next === undefined ? [] : fitting(next, inner);
+    variants = variants.flatMap((variant) => {
+      const next = typeof step === 'number' ? variant.items : childOf(variant, step);
+      return next === undefined ? [] : matchingVariants(next, inner);
     });
   }
-  return forms;
+  return variants;
 }
 
 /** Returns the distinct keys that are allowed in the mapping at a path, required ones first. */
 export function fieldsAt(root: SchemaNode, path: SourcePath, value: unknown): SchemaField[] {
   const fields = new Map<string, SchemaField>();
-  for (const form of schemasAt(root, path, value))
-    for (const [key, schema] of Object.entries(form.properties ?? {})) {
-      const required = form.required?.includes(key) === true;
+  for (const variant of schemasAt(root, path, value))
+    for (const [key, schema] of Object.entries(variant.properties ?? {})) {
+      const required = variant.required?.includes(key) === true;
       const known = fields.get(key);
       if (known === undefined) fields.set(key, { key, schema, required });
       else if (known.schema.const !== undefined && schema.const !== undefined)
-        fields.set(key, { ...known, schema: { ...known.schema, ...bothConstants(known.schema, schema) } });
+        fields.set(key, { ...known, schema: { ...known.schema, ...mergeConstants(known.schema, schema) } });
     }
   return [...fields.values()].sort((a, b) => Number(b.required) - Number(a.required));
 }
 
 /** Returns the values that a schema enumerates: its `enum`, its `const`, or `true` and `false`. */
-export function namedValues(schema: SchemaNode): readonly unknown[] {
+export function allowedValues(schema: SchemaNode): readonly unknown[] {
   if (schema.enum !== undefined) return schema.enum;
   if (schema.const !== undefined) return [schema.const];
   return schema.type === 'boolean' ? [true, false] : [];
@@ -51,7 +51,7 @@ export function namedValues(schema: SchemaNode): readonly unknown[] {
 
 /** Formats a schema's type and limits: "integer, 100 to 999999999". */
 export function typeText(schema: SchemaNode): string {
-  const values = namedValues(schema);
+  const values = allowedValues(schema);
   if (values.length > 0 && schema.type !== 'boolean') return values.map((value) => `\`${value}\``).join(', ');
   const typeNames: Readonly<Record<string, () => string>> = {
     integer: intentEditorMessages.typeInteger,
@@ -69,34 +69,34 @@ export function typeText(schema: SchemaNode): string {
   return type;
 }
 
-function bothConstants(left: SchemaNode, right: SchemaNode): Pick<SchemaNode, 'enum' | 'description'> {
-  const values = new Set([...namedValues(left), ...namedValues(right)]);
+function mergeConstants(left: SchemaNode, right: SchemaNode): Pick<SchemaNode, 'enum' | 'description'> {
+  const values = new Set([...allowedValues(left), ...allowedValues(right)]);
   return values.size === 1
     ? {}
     : { enum: [...values], description: intentEditorMessages.operationDescription() };
 }
 
-function childOf(form: SchemaNode, key: string): SchemaNode | undefined {
-  const own = form.properties;
+function childOf(variant: SchemaNode, key: string): SchemaNode | undefined {
+  const own = variant.properties;
   if (own !== undefined && Object.hasOwn(own, key)) return own[key];
-  return typeof form.additionalProperties === 'object' ? form.additionalProperties : undefined;
+  return typeof variant.additionalProperties === 'object' ? variant.additionalProperties : undefined;
 }
 
-function fitting(schema: SchemaNode, value: unknown): SchemaNode[] {
-  const forms = schema.oneOf ?? schema.anyOf;
-  if (forms === undefined) return [schema];
-  const agreeing = forms.filter((form) => !contradicts(form, value));
-  return (agreeing.length > 0 ? agreeing : forms).map((form) => ({
+function matchingVariants(schema: SchemaNode, value: unknown): SchemaNode[] {
+  const variants = schema.oneOf ?? schema.anyOf;
+  if (variants === undefined) return [schema];
+  const matching = variants.filter((variant) => !contradicts(variant, value));
+  return (matching.length > 0 ? matching : variants).map((variant) => ({
     ...(schema.description === undefined ? {} : { description: schema.description }),
-    ...form,
+    ...variant,
   }));
 }
 
 /** Whether one of a variant's constants differs from the value in the document. */
-function contradicts(form: SchemaNode, value: unknown): boolean {
-  return Object.entries(form.properties ?? {}).some(([key, schema]) => {
-    const written = stepInto(value, key);
-    return schema.const !== undefined && typeof written === 'string' && written !== schema.const;
+function contradicts(variant: SchemaNode, value: unknown): boolean {
+  return Object.entries(variant.properties ?? {}).some(([key, schema]) => {
+    const actual = stepInto(value, key);
+    return schema.const !== undefined && typeof actual === 'string' && actual !== schema.const;
   });
 }
 

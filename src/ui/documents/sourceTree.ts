@@ -27,13 +27,13 @@ export interface SourceRange {
 export type SourcePath = readonly (string | number)[];
 
 /** A syntax error. */
-export interface SourceFault {
+export interface SourceError {
   readonly message: string;
   readonly range: SourceRange;
 }
 
 /** The path at an offset, and whether the offset is on a key, on a value or elsewhere in a collection. */
-export interface SourcePlace {
+export interface SourceLocation {
   readonly path: SourcePath;
   readonly part: 'key' | 'value' | 'collection';
   readonly range: SourceRange;
@@ -43,12 +43,12 @@ export interface SourcePlace {
 export interface SourceTree {
   /** The plain data; `undefined` if the text could not be parsed at all. */
   readonly value: unknown;
-  readonly faults: readonly SourceFault[];
+  readonly errors: readonly SourceError[];
   /** Returns the range of the value at a path, or of its nearest ancestor if it is missing. */
   valueRange(path: SourcePath): SourceRange;
   /** Returns the range of the key at a path, or of the value for a list entry. */
   keyRange(path: SourcePath): SourceRange;
-  at(offset: number): SourcePlace | null;
+  at(offset: number): SourceLocation | null;
 }
 
 /** Longer documents are rejected, because the text is parsed on every edit. */
@@ -58,13 +58,13 @@ export const maxTextLength = 2_000_000;
  * Limit on resolved aliases (`*name`). It allows several per guest in a full document, but prevents exponential
  * expansion.
  */
-const maxReferences = 10_000;
+const maxAliases = 10_000;
 
 /**
  * Parses YAML or JSON. JSON goes through the YAML parser plus a strict JSON check, so that both behave the same.
  * Merge keys (`<<`) are resolved, and parsing continues after an error where possible.
  */
-export function readSource(text: string, language: IntentLanguage): SourceTree {
+export function parseSource(text: string, language: IntentLanguage): SourceTree {
   if (text.length > maxTextLength)
     return emptyTree({
       message: intentEditorMessages.tooLong({ length: text.length, max: maxTextLength }),
@@ -72,42 +72,42 @@ export function readSource(text: string, language: IntentLanguage): SourceTree {
     });
   const document = parseDocument(text, { uniqueKeys: true, merge: true, prettyErrors: false });
   // Treat warnings as errors: an unknown tag, for example, would change the meaning of a value.
-  const faults = [...document.errors, ...document.warnings].map((error) => syntaxFault(error, text));
-  if (language === 'json' && faults.length === 0) faults.push(...jsonFaults(text));
+  const errors = [...document.errors, ...document.warnings].map((error) => toSourceError(error, text));
+  if (language === 'json' && errors.length === 0) errors.push(...jsonErrors(text));
   let value: unknown;
   try {
-    const reference = text.includes('*') ? referenceFault(document) : null;
-    if (reference === null) value = document.toJS({ maxAliasCount: maxReferences });
-    else faults.push(reference);
+    const aliasError = text.includes('*') ? findAliasError(document) : null;
+    if (aliasError === null) value = document.toJS({ maxAliasCount: maxAliases });
+    else errors.push(aliasError);
   } catch (error) {
     const message =
       error instanceof ReferenceError
-        ? intentEditorMessages.tooManyAliases({ max: maxReferences })
+        ? intentEditorMessages.tooManyAliases({ max: maxAliases })
         : firstLine(error instanceof Error ? error.message : intentEditorMessages.unparsable());
-    faults.push({ message, range: { start: 0, end: 1 } });
+    errors.push({ message, range: { start: 0, end: 1 } });
   }
   const root: unknown = document.contents;
   return {
     value,
-    faults,
+    errors,
     valueRange: (path) => rangeOf(root, path, 'value', text),
     keyRange: (path) => rangeOf(root, path, 'key', text),
-    at: (offset) => (isNode(root) ? placeAt(root, offset, [], text) : null),
+    at: (offset) => (isNode(root) ? locationAt(root, offset, [], text) : null),
   };
 }
 
-function emptyTree(fault: SourceFault): SourceTree {
+function emptyTree(error: SourceError): SourceTree {
   return {
     value: undefined,
-    faults: [fault],
-    valueRange: () => fault.range,
-    keyRange: () => fault.range,
+    errors: [error],
+    valueRange: () => error.range,
+    keyRange: () => error.range,
     at: () => null,
   };
 }
 
 /** Converts a parser error, and replaces the messages that are aimed at programmers. */
-function syntaxFault({ code, message, pos: [start, end] }: YAMLError, text: string): SourceFault {
+function toSourceError({ code, message, pos: [start, end] }: YAMLError, text: string): SourceError {
   if (code === 'DUPLICATE_KEY') {
     const key = /^"[^"\n]*"|^[^\s:]+/.exec(text.slice(start, start + 200))?.[0] ?? '';
     return {
@@ -131,19 +131,19 @@ function syntaxFault({ code, message, pos: [start, end] }: YAMLError, text: stri
 }
 
 /** Finds the first alias that is undefined or circular. */
-function referenceFault(document: Document): SourceFault | null {
-  const named = new Set<string>();
-  let fault: SourceFault | null = null;
+function findAliasError(document: Document): SourceError | null {
+  const anchors = new Set<string>();
+  let error: SourceError | null = null;
   visit(document, {
     Value(_key, { anchor }) {
-      if (anchor !== undefined) named.add(anchor);
+      if (anchor !== undefined) anchors.add(anchor);
     },
-    Alias(_key, { source, range }, above) {
-      const isInside = above.some((node) => isNode(node) && 'anchor' in node && node.anchor === source);
-      if (named.has(source) && !isInside) return undefined;
+    Alias(_key, { source, range }, ancestors) {
+      const isInside = ancestors.some((node) => isNode(node) && 'anchor' in node && node.anchor === source);
+      if (anchors.has(source) && !isInside) return undefined;
       const [start, end] = range ?? [0, 1];
       const name = plainText(source, 60);
-      fault = {
+      error = {
         message: isInside
           ? intentEditorMessages.circularAlias({ name })
           : intentEditorMessages.undefinedAnchor({ name }),
@@ -152,11 +152,11 @@ function referenceFault(document: Document): SourceFault | null {
       return visit.BREAK;
     },
   });
-  return fault;
+  return error;
 }
 
 /** Reports syntax that YAML allows but JSON does not: comments, single quotes and trailing commas. */
-function jsonFaults(text: string): SourceFault[] {
+function jsonErrors(text: string): SourceError[] {
   try {
     JSON.parse(text);
     return [];
@@ -179,11 +179,11 @@ function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: s
       : null;
     const item: unknown = pair !== null ? pair.value : isSeq(node) ? node.items[Number(step)] : undefined;
     if (pair === null && item === undefined)
-      return index === 0 ? lineOf(text, nearest.start) : headOf(nearest, text);
+      return index === 0 ? lineOf(text, nearest.start) : firstLineRange(nearest, text);
     const key = pair === null ? null : nodeRange(pair.key, text);
     const value = nodeRange(item, text);
     const last = index === path.length - 1;
-    if (last) return (part === 'key' ? (key ?? value) : (value ?? key)) ?? headOf(nearest, text);
+    if (last) return (part === 'key' ? (key ?? value) : (value ?? key)) ?? firstLineRange(nearest, text);
     nearest = value ?? key ?? nearest;
     node = item;
   }
@@ -191,7 +191,7 @@ function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: s
 }
 
 /** Limits a range to its first line, so that a problem with a guest does not underline its whole entry. */
-function headOf(range: SourceRange, text: string): SourceRange {
+function firstLineRange(range: SourceRange, text: string): SourceRange {
   const line = lineOf(text, range.start);
   return { start: range.start, end: Math.max(range.start + 1, Math.min(range.end, line.end)) };
 }
@@ -214,7 +214,7 @@ function nodeRange(node: unknown, text: string): SourceRange | null {
   return length === 0 ? null : { start, end: start + length };
 }
 
-function placeAt(node: Node, offset: number, path: SourcePath, text: string): SourcePlace | null {
+function locationAt(node: Node, offset: number, path: SourcePath, text: string): SourceLocation | null {
   const range = nodeRange(node, text);
   if (range === null || offset < range.start || offset > range.end) return null;
   if (isMap(node)) {
@@ -224,14 +224,14 @@ function placeAt(node: Node, offset: number, path: SourcePath, text: string): So
       const keyRange = nodeRange(pair.key, text);
       if (keyRange !== null && offset >= keyRange.start && offset <= keyRange.end)
         return { path: [...path, key], part: 'key', range: keyRange };
-      const inner = isNode(pair.value) ? placeAt(pair.value, offset, [...path, key], text) : null;
+      const inner = isNode(pair.value) ? locationAt(pair.value, offset, [...path, key], text) : null;
       if (inner !== null) return inner;
     }
     return { path, part: 'collection', range };
   }
   if (isSeq(node)) {
     for (const [index, item] of node.items.entries()) {
-      const inner = isNode(item) ? placeAt(item, offset, [...path, index], text) : null;
+      const inner = isNode(item) ? locationAt(item, offset, [...path, index], text) : null;
       if (inner !== null) return inner;
     }
     return { path, part: 'collection', range };

@@ -20,7 +20,7 @@ import { guestPageMessages } from './guestPageMessages.ts';
  */
 export function guestContent(
   guest: GuestPageModel,
-  noConsole: string | null = null,
+  consoleDisabledReason: string | null = null,
   operationButtons: readonly ActionButton[] = [],
   haButtons: readonly ActionButton[] = [],
   revert: ActionButton | null = null,
@@ -35,7 +35,7 @@ export function guestContent(
       // A guest that was not found has no actions.
       ...(timeline === null
         ? []
-        : [{ ...ownButton('console', guestPageMessages.openConsole()), off: noConsole }]),
+        : [{ ...ownButton('console', guestPageMessages.openConsole()), off: consoleDisabledReason }]),
       ...(timeline === null ? [] : [{ label: guestPageMessages.timeline(), action: timeline }]),
       ...(openInProxmox === null
         ? []
@@ -60,7 +60,7 @@ export function guestContent(
             buttons: operationButtons,
           },
           { id: 'network', title: guestPageMessages.networkTitle(), facts: guest.network },
-          { id: 'safety', title: guestPageMessages.backupTitle(), facts: guest.safety },
+          { id: 'safety', title: guestPageMessages.backupTitle(), facts: guest.dataProtection },
         ],
       },
       ...(ha.placement === null || ha.placement === 'folded' ? [] : [placementBlock(ha.placement)]),
@@ -84,11 +84,11 @@ const managedStates = {
 };
 
 function haCard(
-  { managed, sentence, facts, clusterPage, placement }: GuestPageModel['ha'],
+  { managed, summary: sentence, facts, clusterPage, placement }: GuestPageModel['ha'],
   operationButtons: readonly ActionButton[],
 ): Card {
   const isExpanded = placement !== 'folded';
-  const explain: ActionButton = {
+  const explainButton: ActionButton = {
     label: guestPageMessages.explainPlacement(),
     action: { kind: 'input', name: 'placement', value: isExpanded ? 'fold' : 'unfold' },
     isExpanded,
@@ -101,7 +101,7 @@ function haCard(
     facts,
     buttons: [
       { label: guestPageMessages.clusterHaStatus(), action: clusterPage },
-      ...(placement === null ? [] : [explain]),
+      ...(placement === null ? [] : [explainButton]),
       ...operationButtons,
     ],
   };
@@ -111,14 +111,14 @@ function notice(sentence: string | null): Block | null {
   return sentence === null ? null : text([{ quiet: sentence }]);
 }
 
-function loadBlock({ timeframe, points, notice: why }: GuestPageModel['load']): PageBlock {
+function loadBlock({ timeframe, points, notice: noticeText }: GuestPageModel['load']): PageBlock {
   const cpu = points.map((point) => percent(point.cpuRatio));
   const memory = points.map(memoryPercent);
   return section(
     'load',
     guestPageMessages.loadTitle(),
     timeframeChoice(timeframe),
-    notice(why),
+    notice(noticeText),
     ...(points.length === 0
       ? []
       : ([
@@ -157,8 +157,8 @@ function loadTable(
           { title: commonMessages.cpu(), isNeeded: true },
           { title: commonMessages.memory(), isNeeded: true },
         ],
-        rows: points.flatMap(({ timeS }, at) =>
-          at % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[at]), formatValue(memory[at])] }] : [],
+        rows: points.flatMap(({ timeS }, index) =>
+          index % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], formatValue(cpu[index]), formatValue(memory[index])] }] : [],
         ),
       },
     ],
@@ -173,11 +173,11 @@ function memoryPercent({ memoryBytes, maxMemoryBytes }: LoadPoint): number | nul
   return memoryBytes === null || !maxMemoryBytes ? null : percent(memoryBytes / maxMemoryBytes);
 }
 
-function snapshotsBlock({ rows, notice: why }: GuestPageModel['snapshots']): PageBlock {
+function snapshotsBlock({ rows, notice: noticeText }: GuestPageModel['snapshots']): PageBlock {
   return section(
     'snapshots',
     guestPageMessages.snapshotsTitle(),
-    notice(why),
+    notice(noticeText),
     ...(rows.length === 0
       ? []
       : [
@@ -214,11 +214,11 @@ function compareLink(snapshot: string): Line {
   return [{ link: guestPageMessages.compareWithCurrent(), about: plainText(snapshot, 40), action }];
 }
 
-function tasksBlock({ rows, notice: why }: GuestPageModel['tasks']): PageBlock {
+function tasksBlock({ rows, notice: noticeText }: GuestPageModel['tasks']): PageBlock {
   return section(
     'tasks',
     guestPageMessages.tasksTitle(),
-    notice(why),
+    notice(noticeText),
     rows.length === 0
       ? null
       : {
@@ -231,13 +231,13 @@ function tasksBlock({ rows, notice: why }: GuestPageModel['tasks']): PageBlock {
             { title: guestPageMessages.duration(), isNeeded: true },
             { title: guestPageMessages.user() },
           ],
-          rows: rows.map(({ what, result, startMs, durationMs, user, log }) => ({
+          rows: rows.map(({ name, result, startMs, durationMs, user, log }) => ({
             tone: result.tone,
             cells: [
-              what,
+              name,
               [
                 { state: result },
-                ...(log === null ? [] : [' ', { link: guestPageMessages.log(), about: what, action: log }]),
+                ...(log === null ? [] : [' ', { link: guestPageMessages.log(), about: name, action: log }]),
               ],
               startMs === null ? commonMessages.notReported() : [{ atMs: startMs }],
               durationMs === null ? '' : formatDuration(durationMs),
@@ -249,12 +249,12 @@ function tasksBlock({ rows, notice: why }: GuestPageModel['tasks']): PageBlock {
 }
 
 function configBlock(
-  { sections, pending, notice: why }: GuestPageModel['config'],
+  { sections, pending, notice: noticeText }: GuestPageModel['config'],
   revert: ActionButton | null,
 ): PageBlock {
   const facts = (entries: GuestPageModel['config']['pending']) =>
     entries.map(({ key, value }) => ({ label: key, value, isCode: true }));
-  const waiting: Card = {
+  const pendingCard: Card = {
     id: 'pending',
     title: guestPageMessages.pendingTitle(),
     text: guestPageMessages.pendingExplanation(),
@@ -264,14 +264,14 @@ function configBlock(
   return section(
     'config',
     guestPageMessages.configTitle(),
-    notice(why),
+    notice(noticeText),
     sections.length === 0
       ? null
       : {
           kind: 'cards',
           perRow: 3,
           cards: [
-            ...(pending.length === 0 ? [] : [waiting]),
+            ...(pending.length === 0 ? [] : [pendingCard]),
             ...sections.map(({ title, entries }) => ({ id: title, title, facts: facts(entries) })),
           ],
         },

@@ -8,7 +8,7 @@ import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { configSections } from './guestConfig.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts, GuestPart, GuestDetailResult } from './guestPageFacts.ts';
+import type { GuestPageInput, GuestPart, GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { taskRow } from './guestTasks.ts';
 
@@ -18,11 +18,11 @@ import { taskRow } from './guestTasks.ts';
  * The error context for guest details. They come from the cluster, so a denied request concerns its token and not the
  * aggregator's API key.
  */
-export const ofProxmox = { connectionName: '', clusterName: '' };
+export const proxmoxErrorContext = { connectionName: '', clusterName: '' };
 
 /** Returns the load over a timeframe, in local time. */
-export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): GuestPageModel['load'] {
-  const { detail, result, entry, model } = facts;
+export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): GuestPageModel['load'] {
+  const { detail, result, entry, model } = input;
   if (detail === null) return { timeframe, points: [], notice: loadingNotice(result) };
   const cachedAtMs = cachedAt(result, 'load');
   if (detail.loadTimeframe !== timeframe)
@@ -30,7 +30,7 @@ export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): 
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
   if (detail.loadError !== null) return { timeframe, points, notice: errorNotice(detail.loadError, cachedAtMs) };
-  if (detail.guest === null) return { timeframe, points, notice: whyNotListed(entry) };
+  if (detail.guest === null) return { timeframe, points, notice: notListedText(entry) };
   return {
     timeframe,
     points,
@@ -39,8 +39,8 @@ export function guestLoadPart(facts: GuestPageFacts, timeframe: LoadTimeframe): 
 }
 
 /** Returns the snapshots, newest first, in local time. */
-export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snapshots'] {
-  const { detail, result, entry, model } = facts;
+export function guestSnapshotsPart(input: GuestPageInput): GuestPageModel['snapshots'] {
+  const { detail, result, entry, model } = input;
   if (detail === null) return { rows: [], notice: loadingNotice(result) };
   const offsetS = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id) / 1000;
   const rows = [...(detail.snapshots ?? [])]
@@ -48,14 +48,14 @@ export function guestSnapshotsPart(facts: GuestPageFacts): GuestPageModel['snaps
     .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
   const cachedAtMs = cachedAt(result, 'snapshots');
   if (detail.snapshotsError !== null) return { rows, notice: errorNotice(detail.snapshotsError, cachedAtMs) };
-  if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
+  if (detail.guest === null) return { rows, notice: notListedText(entry) };
   if (detail.snapshots === null) return { rows, notice: guestPageMessages.snapshotsNotReported() };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noSnapshots() : ageNotice(cachedAtMs) };
 }
 
 /** Returns the recent tasks, newest first. */
-export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
-  const { detail, result, entry, model } = facts;
+export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
+  const { detail, result, entry, model } = input;
   if (detail === null) return { rows: [], notice: loadingNotice(result) };
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const rows = [...detail.tasks]
@@ -63,17 +63,17 @@ export function guestTasksPart(facts: GuestPageFacts): GuestPageModel['tasks'] {
     .map((task) => taskRow(task, clockOffsetMs, entry?.id ?? null));
   const cachedAtMs = cachedAt(result, 'tasks');
   if (detail.tasksError !== null) return { rows, notice: errorNotice(detail.tasksError, cachedAtMs) };
-  if (detail.guest === null) return { rows, notice: whyNotListed(entry) };
+  if (detail.guest === null) return { rows, notice: notListedText(entry) };
   // Without this privilege, Proxmox lists only the token's own tasks.
-  const hidden = entry === undefined ? null : whyHidden(entry.record, 'load');
+  const hiddenReason = entry === undefined ? null : whyHidden(entry.record, 'load');
   const age = ageNotice(cachedAtMs);
-  if (hidden !== null) return { rows, notice: [hidden, age].filter((text) => text !== null).join(' ') };
+  if (hiddenReason !== null) return { rows, notice: [hiddenReason, age].filter((text) => text !== null).join(' ') };
   return { rows, notice: rows.length === 0 ? guestPageMessages.noTasks() : age };
 }
 
 /** Returns the configuration sections and the pending changes. */
-export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config'] {
-  const { detail, result, guest, entry } = facts;
+export function guestConfigPart(input: GuestPageInput): GuestPageModel['config'] {
+  const { detail, result, guest, entry } = input;
   if (detail === null) return { sections: [], pending: [], notice: loadingNotice(result) };
   const sections = detail.config === null ? [] : configSections(detail.config, guest?.kind ?? 'unknown');
   const pending = (detail.pending ?? []).map(({ key, now, next }) => ({
@@ -83,7 +83,7 @@ export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config']
   const cachedAtMs = cachedAt(result, 'config');
   if (detail.configError !== null)
     return { sections, pending, notice: errorNotice(detail.configError, cachedAtMs) };
-  if (detail.guest === null) return { sections, pending, notice: whyNotListed(entry) };
+  if (detail.guest === null) return { sections, pending, notice: notListedText(entry) };
   return {
     sections,
     pending,
@@ -92,9 +92,9 @@ export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config']
 }
 
 /** Explains why no details were requested for a guest that is missing from its cluster's guest list. */
-export function whyNotListed(entry: ClusterEntry | undefined): string {
-  const hidden = entry === undefined ? null : whyHidden(entry.record, 'guests');
-  return guestPageMessages.sectionNotReported({ reason: hidden ?? guestPageMessages.notListed() });
+export function notListedText(entry: ClusterEntry | undefined): string {
+  const hiddenReason = entry === undefined ? null : whyHidden(entry.record, 'guests');
+  return guestPageMessages.sectionNotReported({ reason: hiddenReason ?? guestPageMessages.notListed() });
 }
 
 function loadingNotice(result: GuestDetailResult): string {
@@ -106,7 +106,7 @@ function loadingNotice(result: GuestDetailResult): string {
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
-  const { summary: what, cause: why, nextStep: next } = explainFleetError(error, ofProxmox);
+  const { summary: what, cause: why, nextStep: next } = explainFleetError(error, proxmoxErrorContext);
   return joinSentences(guestPageMessages.sectionUnavailable({ reason: what }), why, next, ageNotice(cachedAtMs));
 }
 

@@ -9,7 +9,7 @@ import { notReportedState, stateView, withLabel } from '../../domain/states/stat
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { ofProxmox } from './guestDetailParts.ts';
+import { proxmoxErrorContext } from './guestDetailParts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 import { guestTaskMessages } from './guestTaskMessages.ts';
 
@@ -28,16 +28,16 @@ export interface FactsResult {
 }
 
 /** The result before anything has been loaded. */
-export const nothingRead: FactsResult = {
+export const emptyFactsResult: FactsResult = {
   facts: { value: null, error: null },
   backups: { value: null, error: null },
 };
 
 /** Returns a guest's addresses, hostname, operating system and agent status. */
 export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
-  if (value === null) return [{ label: guestPageMessages.addresses(), value: unread(error) }];
+  if (value === null) return [{ label: guestPageMessages.addresses(), value: unavailableText(error) }];
   const { nics, agent, hostName, osName, insideError } = value;
-  if (insideError !== null) return [{ label: guestPageMessages.addresses(), value: unread(insideError) }];
+  if (insideError !== null) return [{ label: guestPageMessages.addresses(), value: unavailableText(insideError) }];
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
@@ -92,15 +92,15 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
 };
 
 /** Returns a guest's last backup and the status of its replication jobs. */
-export function safetyFacts({ facts, backups }: FactsResult, nowMs: number, clockOffsetMs: number): Fact[] {
+export function dataProtectionFacts({ facts, backups }: FactsResult, nowMs: number, clockOffsetMs: number): Fact[] {
   const agoText = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
   return [
     backups.value === null
-      ? { label: guestPageMessages.lastBackup(), value: unread(backups.error) }
+      ? { label: guestPageMessages.lastBackup(), value: unavailableText(backups.error) }
       : backupFact(backups.value, agoText),
     ...(facts.value === null
-      ? [{ label: guestPageMessages.replication(), value: unread(facts.error) }]
+      ? [{ label: guestPageMessages.replication(), value: unavailableText(facts.error) }]
       : replicationFacts(facts.value, agoText)),
   ];
 }
@@ -124,11 +124,11 @@ function backupFact({ backups, hasAllBackups }: GuestBackups, agoText: (seconds:
     verification === null ? null : guestPageMessages.verification({ result: plainText(verification, 20) }),
   ];
   const details = parts.filter((part) => part !== null).join(' · ');
-  const isBroken = verification !== null && verification !== 'ok';
+  const isCorrupt = verification !== null && verification !== 'ok';
   return {
     label,
     value: details,
-    ...(isBroken ? { state: withLabel(corruptBackup, details) } : {}),
+    ...(isCorrupt ? { state: withLabel(corruptBackup, details) } : {}),
     ...(hasAllBackups === true ? {} : { hint: `${guestPageMessages.newerBackupPossible()} ${hint}` }),
   };
 }
@@ -148,7 +148,7 @@ function replicationFacts(
   const label = guestPageMessages.replication();
   if (replications === null)
     return [
-      { label, value: replicationError === null ? commonMessages.notReported() : unread(replicationError) },
+      { label, value: replicationError === null ? commonMessages.notReported() : unavailableText(replicationError) },
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];
   return replications.map((job) => {
@@ -189,8 +189,8 @@ function replicationState(job: GuestReplication, agoText: (seconds: number) => s
   return stateView(label, 'calm', 'pass', guestPageMessages.lastSyncExplanation());
 }
 
-function unread(error: FleetError | null): string {
+function unavailableText(error: FleetError | null): string {
   return error === null
     ? guestPageMessages.loading()
-    : guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).summary });
+    : guestPageMessages.unavailable({ reason: explainFleetError(error, proxmoxErrorContext).summary });
 }

@@ -16,9 +16,9 @@ import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceWords.ts';
 import { failoverOutlook } from '../prediction/fateSentence.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { ofProxmox, whyNotListed } from './guestDetailParts.ts';
+import { proxmoxErrorContext, notListedText } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts } from './guestPageFacts.ts';
+import type { GuestPageInput } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
 /** Builds the HA card of the guest page. */
@@ -31,7 +31,7 @@ type HaPart = Omit<GuestPageModel['ha'], 'placement'>;
  * managed.
  */
 export function guestHaPart(
-  facts: GuestPageFacts,
+  facts: GuestPageInput,
   clusterId: string | null,
   resourceId: string | undefined,
 ): HaPart {
@@ -41,20 +41,20 @@ export function guestHaPart(
   const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? fromDetail;
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all' };
   const where = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
-  const isMemory =
+  const isStale =
     context === undefined || context.lastKnown !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
     return {
       managed: 'yes',
-      sentence: managedSentence(resource, where, isMemory, failoverOutlook(model, clusterId, resource)),
-      facts: resourceFacts(facts, resource, isMemory),
+      summary: managedSummary(resource, where, isStale, failoverOutlook(model, clusterId, resource)),
+      facts: resourceFacts(facts, resource, isStale),
       clusterPage,
     };
   }
   if (guest?.haManaged === 'managed') {
     return {
       managed: 'yes',
-      sentence: joinSentences(
+      summary: joinSentences(
         guestPageMessages.managedBy({ cluster: where }),
         guestPageMessages.haStatusUnavailable(),
       ),
@@ -77,23 +77,23 @@ export function guestHaPart(
     };
   }
   const notManaged = guest?.haManaged === 'notManaged';
-  if (notManaged && !isOld(context) && incompleteReason(context) === null) {
+  if (notManaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
     const isNodeLost = entry !== undefined && model.isOffline(entry.id, guest.node);
     return {
       managed: 'no',
-      sentence: isNodeLost
+      summary: isNodeLost
         ? guestPageMessages.unmanagedNodeOffline({ node })
         : guestPageMessages.unmanaged({ node }),
       facts: [],
       clusterPage,
     };
   }
-  return { managed: 'unknown', sentence: unknownSentence(facts, notManaged), facts: [], clusterPage };
+  return { managed: 'unknown', summary: unknownSummary(facts, notManaged), facts: [], clusterPage };
 }
 
 /** Stale data cannot rule out that the guest has been added to HA since. */
-function isOld(context: ClusterContext | undefined): boolean {
+function isOutdated(context: ClusterContext | undefined): boolean {
   return context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
 }
 
@@ -104,9 +104,9 @@ function incompleteReason(context: ClusterContext | undefined): string | null {
     : (describeMissingSections(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function managedSentence(resource: HaResource, cluster: string, isMemory: boolean, prediction: string): string {
+function managedSummary(resource: HaResource, cluster: string, isStale: boolean, prediction: string): string {
   const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
-  const management = isMemory
+  const management = isStale
     ? guestPageMessages.wasManagedBy({ cluster })
     : guestPageMessages.managedBy({ cluster });
   switch (requestedStateOf(resource)) {
@@ -121,7 +121,7 @@ function managedSentence(resource: HaResource, cluster: string, isMemory: boolea
   }
 }
 
-function unknownSentence(facts: GuestPageFacts, notManaged: boolean): string {
+function unknownSummary(facts: GuestPageInput, notManaged: boolean): string {
   const readAtMs = facts.context?.readAtMs ?? null;
   return joinSentences(
     guestPageMessages.managementUnknownExplanation(),
@@ -131,26 +131,26 @@ function unknownSentence(facts: GuestPageFacts, notManaged: boolean): string {
   );
 }
 
-function unknownReason({ context, detail, result, guest, entry }: GuestPageFacts): string {
+function unknownReason({ context, detail, result, guest, entry }: GuestPageInput): string {
   if (result.state === 'failed') return explainFleetError(result.error, { connectionName: '' }).summary;
-  if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).summary;
-  if (isOld(context)) return guestPageMessages.clusterUnreachable();
+  if (detail?.haError) return explainFleetError(detail.haError, proxmoxErrorContext).summary;
+  if (isOutdated(context)) return guestPageMessages.clusterUnreachable();
   return (
-    incompleteReason(context) ?? (guest === null ? whyNotListed(entry) : guestPageMessages.managementNotReported())
+    incompleteReason(context) ?? (guest === null ? notListedText(entry) : guestPageMessages.managementNotReported())
   );
 }
 
-function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: boolean): Fact[] {
+function resourceFacts(facts: GuestPageInput, resource: HaResource, isStale: boolean): Fact[] {
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
-  const shown = (state: StateView): StateView => (isMemory ? lastKnownState(state) : state);
+  const markStale = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
   const nodeLost = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
   const standstill = inactiveStatusOf(facts.guest);
-  const state = shown(
+  const state = markStale(
     haResourceState(resource, { nowMs, clockOffsetMs, isNodeOffline: nodeLost, nodeShutdown, inactiveStatus: standstill }),
   );
-  const crm = shown(crmState(resource, { nowMs }));
+  const crm = markStale(crmState(resource, { nowMs }));
   const { requestState, restarts, moves, failback } = resourceConfigCells(model, entry?.id ?? null, resource);
   return [
     { label: commonMessages.state(), value: state.label, state },
@@ -174,7 +174,7 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
 }
 
 /** Returns the group on Proxmox VE 8, the rules on Proxmox VE 9, and both during the migration to rules. */
-function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
+function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
   const { model, entry, detail } = facts;
   const placementModel = entry?.record.placementModel ?? 'unknown';
   const sections = entry?.record.sections;
@@ -202,8 +202,8 @@ function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
   return [
     ...list,
     ...rules.map((rule, index): Fact => {
-      const verdict = entry === undefined ? undefined : model.state(toRuleId(entry, rule.name));
-      const state = verdict ?? ruleState(rule);
+      const healthState = entry === undefined ? undefined : model.state(toRuleId(entry, rule.name));
+      const state = healthState ?? ruleState(rule);
       return {
         label: index === 0 ? guestPageMessages.rules() : '',
         value: `${nameText(rule.name)} (${state.label})`,

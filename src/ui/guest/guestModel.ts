@@ -9,7 +9,7 @@ import type { PlacementPart } from '../prediction/placementWords.ts';
 
 export interface GuestTaskRow {
   readonly upid: string;
-  readonly what: string;
+  readonly name: string;
   readonly user: string;
   readonly startMs: number | null;
   readonly durationMs: number | null;
@@ -29,7 +29,7 @@ export interface GuestPageModel {
   readonly subtitle: string;
   readonly ha: {
     readonly managed: 'yes' | 'no' | 'unknown';
-    readonly sentence: string;
+    readonly summary: string;
     readonly facts: readonly Fact[];
     readonly clusterPage: PageAction;
     /** The placement explanation; `folded` until the user expands it, and `null` if HA does not manage the guest. */
@@ -38,7 +38,7 @@ export interface GuestPageModel {
   /** Addresses and data from the guest agent. */
   readonly network: readonly Fact[];
   /** Last backup and replication. */
-  readonly safety: readonly Fact[];
+  readonly dataProtection: readonly Fact[];
   readonly guest: { readonly state: StateView; readonly facts: readonly Fact[] };
   readonly load: {
     readonly timeframe: LoadTimeframe;

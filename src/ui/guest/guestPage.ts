@@ -24,23 +24,23 @@ import { GuestView } from './guestView.ts';
 /** The guest page: polls a guest's details and handles the user's input. */
 
 /** Poll interval for the configuration, tasks and load while the page is visible. */
-const detailMs = 30_000;
+const detailIntervalMs = 30_000;
 
 /** Poll interval for backups and guest agent data, which are slow to load and rarely change. */
-const factsMs = 5 * 60_000;
+const factsIntervalMs = 5 * 60_000;
 
 /** Opens the page of a guest. Returns `null` if the ID is not a guest's. */
 export function openGuestPage(
   about: string,
-  surroundings: PageSurroundings,
+  services: PageSurroundings,
   poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
 ): ConsolePage | null {
-  return about.startsWith('guest:') ? new GuestPage(about, surroundings, poller) : null;
+  return about.startsWith('guest:') ? new GuestPage(about, services, poller) : null;
 }
 
 class GuestPage extends BasePage implements ConsolePage {
   readonly about: string;
-  readonly #surroundings: PageSurroundings;
+  readonly #services: PageSurroundings;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
   readonly #detailCache = new GuestDetailCache();
@@ -56,38 +56,38 @@ class GuestPage extends BasePage implements ConsolePage {
 
   constructor(
     guestId: string,
-    surroundings: PageSurroundings,
+    services: PageSurroundings,
     poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
   ) {
     super();
     this.about = guestId;
-    this.#surroundings = surroundings;
-    const pagePoller = <T>(everyMs: number, read: () => Promise<T>): PagePoller<T> =>
+    this.#services = services;
+    const pagePoller = <T>(intervalMs: number, read: () => Promise<T>): PagePoller<T> =>
       this.owned.add(
         new PagePoller({
-          clock: surroundings.clock,
-          everyMs: () => everyMs,
+          clock: services.clock,
+          everyMs: () => intervalMs,
           changed: () => this.changed.fire(),
           read,
         }),
       );
-    this.#detail = pagePoller(detailMs, () => this.#readDetail());
-    this.#facts = pagePoller(factsMs, () => this.#request(routes.guestFacts));
-    this.#backups = pagePoller(factsMs, () => this.#request(routes.guestBackups));
+    this.#detail = pagePoller(detailIntervalMs, () => this.#readDetail());
+    this.#facts = pagePoller(factsIntervalMs, () => this.#request(routes.guestFacts));
+    this.#backups = pagePoller(factsIntervalMs, () => this.#request(routes.guestBackups));
     this.#poller = poller;
     this.owned.add(
       poller.onDidChange(() => {
         this.changed.fire();
-        this.#noteRun();
+        this.#checkLatestRun();
       }),
     );
-    this.#view = new GuestView(surroundings.model, guestId);
-    this.#noteStatus();
+    this.#view = new GuestView(services.model, guestId);
+    this.#checkStatus();
     this.owned.add(
-      surroundings.model.onDidChange((change) => {
-        if (!this.#view.isTouchedBy(change)) return;
+      services.model.onDidChange((change) => {
+        if (!this.#view.isAffectedBy(change)) return;
         this.changed.fire();
-        this.#noteStatus();
+        this.#checkStatus();
       }),
     );
   }
@@ -95,12 +95,12 @@ class GuestPage extends BasePage implements ConsolePage {
   build(nowMs: number): PageContent {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
-    const content = guestContent(view, this.#noConsole(), this.#operationButtons(), this.#haButtons(), this.#revert());
+    const content = guestContent(view, this.#consoleDisabledReason(), this.#operationButtons(), this.#haButtons(), this.#revertButton());
     const connectionRemoved = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
     return {
       ...content,
       blocks: this.#connection === undefined ? [connectionRemoved] : content.blocks,
-      unfit: menuTags(this.#surroundings.model, this.about),
+      unfit: menuTags(this.#services.model, this.about),
     };
   }
 
@@ -113,13 +113,13 @@ class GuestPage extends BasePage implements ConsolePage {
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
       void this.#detail.readNow();
     }
-    if (name === 'console') return this.#surroundings.run('proxbox.row.openConsole', this.about);
+    if (name === 'console') return this.#services.run('proxbox.row.openConsole', this.about);
     if (name === 'compare')
-      return this.#surroundings.run('proxbox.guest.compareSnapshots', { id: this.about, snapshot: value });
-    if (name === 'rollBack') return this.#surroundings.run('proxbox.guest.rollBack', this.about);
+      return this.#services.run('proxbox.guest.compareSnapshots', { id: this.about, snapshot: value });
+    if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.about);
     if (name !== 'refresh') return;
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
-    return this.#surroundings.run('proxbox.view.refresh');
+    return this.#services.run('proxbox.view.refresh');
   }
 
   setVisible(isVisible: boolean): void {
@@ -127,15 +127,15 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   async #request<Reply extends z.ZodType>(
-    row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
   ): Promise<z.output<Reply>> {
     const { cluster, vmid, connection } = this.#server();
-    return connection.read(row, { cluster, vmid });
+    return connection.read(route, { cluster, vmid });
   }
 
   get #connection(): ModelConnection | undefined {
     const { address } = this.#view;
-    return address === null ? undefined : this.#surroundings.model.connection(address.connectionId);
+    return address === null ? undefined : this.#services.model.connection(address.connectionId);
   }
 
   /** Returns the guest's address and server connection. Throws if the connection no longer exists. */
@@ -147,8 +147,8 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   /** Reloads pending changes when a run progresses, because the run may have reverted them. */
-  #noteRun(): void {
-    const [newest] = this.#operated().serverSnapshot?.runs ?? [];
+  #checkLatestRun(): void {
+    const [newest] = this.#operationTarget().serverSnapshot?.runs ?? [];
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
@@ -158,8 +158,8 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   /** Reloads a guest that has started or stopped, because its metrics and agent data are then out of date. */
-  #noteStatus(): void {
-    const status = this.#surroundings.model.guest(this.about)?.status ?? null;
+  #checkStatus(): void {
+    const status = this.#services.model.guest(this.about)?.status ?? null;
     const before = this.#lastStatus;
     this.#lastStatus = status ?? before;
     if (before === null || status === null || status === before) return;
@@ -168,41 +168,41 @@ class GuestPage extends BasePage implements ConsolePage {
   }
 
   #operationButtons(): ActionButton[] {
-    const { guest, place, serverSnapshot } = this.#operated();
-    return guest === undefined || place === undefined ? [] : guestButtons(this.about, guest, place, serverSnapshot);
+    const { guest, location, serverSnapshot } = this.#operationTarget();
+    return guest === undefined || location === undefined ? [] : guestButtons(this.about, guest, location, serverSnapshot);
   }
 
-  #revert(): ActionButton | null {
-    const { guest, place, serverSnapshot } = this.#operated();
-    return guest === undefined || place === undefined
+  #revertButton(): ActionButton | null {
+    const { guest, location, serverSnapshot } = this.#operationTarget();
+    return guest === undefined || location === undefined
       ? null
-      : { ...guestButton('revert', this.about, guest, place, serverSnapshot), label: guestPageMessages.revert() };
+      : { ...guestButton('revert', this.about, guest, location, serverSnapshot), label: guestPageMessages.revert() };
   }
 
   #haButtons(): ActionButton[] {
-    const { model } = this.#surroundings;
-    const { guest, place, serverSnapshot } = this.#operated();
+    const { model } = this.#services;
+    const { guest, location, serverSnapshot } = this.#operationTarget();
     const resource = model.resource(model.resourceIdOf(this.about) ?? '');
-    return guest === undefined || place === undefined
+    return guest === undefined || location === undefined
       ? []
-      : guestHaButtons(this.about, guest, resource, place, serverSnapshot);
+      : guestHaButtons(this.about, guest, resource, location, serverSnapshot);
   }
 
-  #operated() {
-    const { model } = this.#surroundings;
+  #operationTarget() {
+    const { model } = this.#services;
     const entry = model.entryOf(this.about);
     const guest = model.guest(this.about);
     if (guest === undefined || entry === undefined) return {};
     const { quorum, fencing, missingPrivileges } = entry.record;
     return {
       guest,
-      place: { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) },
+      location: { quorum, fencing, missingPrivileges, isNodeLost: model.isOffline(entry.id, guest.node) },
       serverSnapshot: this.#poller.snapshot(entry.connection.id),
     };
   }
 
-  #noConsole(): string | null {
-    const { model } = this.#surroundings;
+  #consoleDisabledReason(): string | null {
+    const { model } = this.#services;
     const subject = consoleSubject(model, this.about);
     if (subject === null) return null;
     return consoleRejection(model, subject, this.#poller.snapshot(subject.connectionId))?.sentence ?? null;
@@ -212,7 +212,7 @@ class GuestPage extends BasePage implements ConsolePage {
   async #readDetail(): Promise<GuestDetailResult> {
     const { cluster, vmid, connection } = this.#server();
     return connection.guestDetail(cluster, vmid, this.#timeframe).then(
-      (detail) => this.#detailCache.read(detail, this.#surroundings.clock.now()),
+      (detail) => this.#detailCache.read(detail, this.#services.clock.now()),
       (error: unknown) => this.#detailCache.failed(toFleetError(error)),
     );
   }

@@ -27,7 +27,7 @@ export type GuestDetailResult =
     } & CachedParts);
 
 /** The inputs for all sections of the guest page. */
-export interface GuestPageFacts {
+export interface GuestPageInput {
   readonly model: FleetModel;
   readonly entry: ClusterEntry | undefined;
   readonly context: ClusterContext | undefined;

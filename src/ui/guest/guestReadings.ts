@@ -12,11 +12,11 @@ export class GuestDetailCache {
 
   /** Stores a response, and fills in its failed parts from the cache. */
   read(reported: GuestDetail, nowMs: number): GuestDetailResult {
-    const before = this.#detail;
+    const previous = this.#detail;
     let detail = reported;
     for (const part of guestParts) {
       const cached =
-        before === null || reported[`${part}Error`] === null ? null : cachedPart(part, before, reported);
+        previous === null || reported[`${part}Error`] === null ? null : cachedPart(part, previous, reported);
       if (reported[`${part}Error`] === null) this.#readMs.set(part, nowMs);
       else if (cached === null) this.#readMs.delete(part);
       else detail = { ...detail, ...cached };
@@ -25,16 +25,16 @@ export class GuestDetailCache {
     return {
       state: 'read',
       detail,
-      cachedAtMs: this.#times(guestParts.filter((part) => reported[`${part}Error`] !== null)),
+      cachedAtMs: this.#readTimes(guestParts.filter((part) => reported[`${part}Error`] !== null)),
     };
   }
 
   /** Returns the cached details after a failed request. */
   failed(error: FleetError): GuestDetailResult {
-    return { state: 'failed', error, detail: this.#detail, cachedAtMs: this.#times(guestParts) };
+    return { state: 'failed', error, detail: this.#detail, cachedAtMs: this.#readTimes(guestParts) };
   }
 
-  #times(parts: readonly GuestPart[]): Partial<Record<GuestPart, number>> {
+  #readTimes(parts: readonly GuestPart[]): Partial<Record<GuestPart, number>> {
     return Object.fromEntries(
       parts.flatMap((part) => {
         const readMs = this.#readMs.get(part);
@@ -45,20 +45,20 @@ export class GuestDetailCache {
 }
 
 /** Returns the previous value of a part; `null` if there is none, or if it is for another guest or timeframe. */
-function cachedPart(part: GuestPart, before: GuestDetail, reported: GuestDetail): Partial<GuestDetail> | null {
-  if (before.cluster !== reported.cluster || before.vmid !== reported.vmid) return null;
+function cachedPart(part: GuestPart, previous: GuestDetail, reported: GuestDetail): Partial<GuestDetail> | null {
+  if (previous.cluster !== reported.cluster || previous.vmid !== reported.vmid) return null;
   switch (part) {
     case 'config':
-      return before.config === null ? null : { config: before.config, pending: before.pending };
+      return previous.config === null ? null : { config: previous.config, pending: previous.pending };
     case 'status':
-      return before.status === null ? null : { status: before.status };
+      return previous.status === null ? null : { status: previous.status };
     case 'snapshots':
-      return before.snapshots === null ? null : { snapshots: before.snapshots };
+      return previous.snapshots === null ? null : { snapshots: previous.snapshots };
     case 'tasks':
-      return before.tasks.length === 0 ? null : { tasks: before.tasks };
+      return previous.tasks.length === 0 ? null : { tasks: previous.tasks };
     case 'load':
-      return before.load.length === 0 || before.loadTimeframe !== reported.loadTimeframe
+      return previous.load.length === 0 || previous.loadTimeframe !== reported.loadTimeframe
         ? null
-        : { load: before.load };
+        : { load: previous.load };
   }
 }

@@ -10,22 +10,22 @@ import { nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { cachedAt, ofProxmox } from './guestDetailParts.ts';
+import { cachedAt, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts } from './guestPageFacts.ts';
+import type { GuestPageInput } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
 /**
  * Builds the status card of the guest page. Metrics from the details take precedence over the older ones from the
  * guest list.
  */
-export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
-  const { model, guest, detail, entry, context } = facts;
+export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] {
+  const { model, guest, detail, entry, context } = input;
   const status = detail?.status ?? null;
   if (guest === null) {
     const hidden = entry === undefined ? null : whyHidden(entry.record, 'guests');
     if (hidden !== null) return { state: notReportedState(hidden), facts: [] };
-    const missing = detail !== null && detail.guest === null && facts.result.state === 'read';
+    const missing = detail !== null && detail.guest === null && input.result.state === 'read';
     return {
       state: missing
         ? stateView(guestPageMessages.guestNotFound, 'unknown', 'question', guestPageMessages.notListed())
@@ -34,12 +34,12 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
     };
   }
   const id = entry === undefined ? null : model.guestId(entry.id, guest.vmid);
-  const verdict = id === null ? undefined : model.health(id)?.state;
-  const isMemory =
+  const healthState = id === null ? undefined : model.health(id)?.state;
+  const isStale =
     context === undefined || context.lastKnown !== null || staleRecordsOf('guest', context.cluster) !== 'none';
-  const run = verdict ?? guestState(guest, { isNodeOffline: false });
+  const run = healthState ?? guestState(guest, { isNodeOffline: false });
   // Cached details are older than the metrics in the guest list.
-  const cachedAtMs = cachedAt(facts.result, 'status');
+  const cachedAtMs = cachedAt(input.result, 'status');
   const current = cachedAtMs === null ? status : null;
   const cpu = current?.cpuRatio ?? guest.cpuRatio;
   const cores = current?.maxCpu ?? guest.maxCpu;
@@ -47,10 +47,10 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const maxMemory = current?.maxMemoryBytes ?? guest.maxMemoryBytes;
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const lock = lockState(guest.lock);
-  const isPast = isMemory || (entry !== undefined && model.isOffline(entry.id, guest.node));
+  const isLastKnown = isStale || (entry !== undefined && model.isOffline(entry.id, guest.node));
   const uptime = uptimeText(status?.uptimeS ?? null, guest.status);
   return {
-    state: isMemory ? lastKnownState(run) : run,
+    state: isStale ? lastKnownState(run) : run,
     facts: [
       {
         label: guestPageMessages.lock(),
@@ -66,7 +66,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
         value: usageText(
           cpu === null ? null : formatPercent(cpu),
           cores === null ? null : guestPageMessages.cores({ count: cores }),
-          isPast,
+          isLastKnown,
         ),
       },
       {
@@ -74,7 +74,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
         value: usageText(
           memory === null ? null : formatBytes(memory),
           maxMemory === null ? null : formatBytes(maxMemory),
-          isPast,
+          isLastKnown,
         ),
       },
       {
@@ -108,5 +108,5 @@ function uptimeText(uptimeS: number | null, status: string | null): string {
 function errorFact(label: string, error: FleetError | null): Fact[] {
   return error === null
     ? []
-    : [{ label, value: guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).summary }) }];
+    : [{ label, value: guestPageMessages.unavailable({ reason: explainFleetError(error, proxmoxErrorContext).summary }) }];
 }

@@ -112,7 +112,7 @@ export function taskRow(task: GuestTask, clockOffsetMs: number, clusterId: strin
   const { startS, endS } = task;
   return {
     upid: plainText(task.upid, 300),
-    what: taskName(task.type),
+    name: taskName(task.type),
     user: task.user === null ? commonMessages.notReported() : plainText(task.user, 80),
     startMs: startS === null ? null : startS * 1000 + clockOffsetMs,
     durationMs: startS === null || endS === null ? null : Math.max(0, endS - startS) * 1000,

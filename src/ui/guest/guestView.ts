@@ -18,12 +18,12 @@ import { hasInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowWords.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
-import { type FactsResult, networkFacts, nothingRead, safetyFacts } from './guestFactsPart.ts';
+import { type FactsResult, networkFacts, emptyFactsResult, dataProtectionFacts } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
-import type { GuestPageFacts, GuestDetailResult } from './guestPageFacts.ts';
+import type { GuestPageInput, GuestDetailResult } from './guestPageFacts.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { guestRunPart } from './guestRunPart.ts';
+import { guestStatusPart } from './guestRunPart.ts';
 
 /** Assembles the view model of the guest page. */
 
@@ -31,7 +31,7 @@ import { guestRunPart } from './guestRunPart.ts';
 export interface GuestExtras {
   /** Whether the user has expanded the placement explanation. */
   readonly isExplained?: boolean;
-  readonly more?: FactsResult;
+  readonly extraFacts?: FactsResult;
 }
 
 /**
@@ -75,7 +75,7 @@ export class GuestView {
   }
 
   /** Whether a model change can affect this page. */
-  isTouchedBy(change: ModelChange): boolean {
+  isAffectedBy(change: ModelChange): boolean {
     const { clusterId } = this;
     const resourceId = this.#model.resourceIdOf(this.id);
     return (
@@ -93,15 +93,15 @@ export class GuestView {
     result: GuestDetailResult,
     timeframe: LoadTimeframe,
     nowMs: number,
-    { isExplained = false, more = nothingRead }: GuestExtras = {},
+    { isExplained = false, extraFacts = emptyFactsResult }: GuestExtras = {},
   ): GuestPageModel {
     const detail = this.#detailOf(result);
     const { clusterId } = this;
     const entry = clusterId === null ? undefined : this.#model.clusterEntry(clusterId);
     const context = clusterId === null ? undefined : this.#model.context(clusterId, nowMs);
     const guest = this.#model.guest(this.id) ?? detail?.guest ?? null;
-    this.#noteMove(guest?.node ?? null, nowMs);
-    const facts: GuestPageFacts = { model: this.#model, entry, context, guest, detail, result, nowMs };
+    this.#trackMove(guest?.node ?? null, nowMs);
+    const input: GuestPageInput = { model: this.#model, entry, context, guest, detail, result, nowMs };
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -112,31 +112,31 @@ export class GuestView {
       header: {
         title: guest === null ? this.title : guestLabel(guest),
         freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
-        banners: banners(facts),
+        banners: banners(input),
       },
       subtitle: this.#subtitle(guest, entry),
       ha: {
-        ...guestHaPart(facts, clusterId, this.#model.resourceIdOf(this.id)),
-        placement: this.#explained(clusterId, isExplained),
+        ...guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id)),
+        placement: this.#placementExplanation(clusterId, isExplained),
       },
-      guest: guestRunPart(facts),
-      network: networkFacts(more),
-      safety: safetyFacts(
-        more,
+      guest: guestStatusPart(input),
+      network: networkFacts(extraFacts),
+      dataProtection: dataProtectionFacts(
+        extraFacts,
         nowMs,
         entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id),
       ),
-      load: guestLoadPart(facts, timeframe),
-      snapshots: guestSnapshotsPart(facts),
-      tasks: guestTasksPart(facts),
-      config: guestConfigPart(facts),
+      load: guestLoadPart(input, timeframe),
+      snapshots: guestSnapshotsPart(input),
+      tasks: guestTasksPart(input),
+      config: guestConfigPart(input),
       timeline: guest === null ? null : { kind: 'timeline', id: this.id },
       openInProxmox:
         guest !== null && hasInterface(this.#model, this.id) ? { kind: 'openInProxmox', id: this.id } : null,
     };
   }
 
-  #explained(clusterId: string | null, isExpanded: boolean): GuestPageModel['ha']['placement'] {
+  #placementExplanation(clusterId: string | null, isExpanded: boolean): GuestPageModel['ha']['placement'] {
     const resourceId = this.#model.resourceIdOf(this.id);
     const resource = resourceId === undefined ? undefined : this.#model.resource(resourceId);
     if (clusterId === null || resource === undefined) return null;
@@ -151,7 +151,7 @@ export class GuestView {
     return address?.vmid === vmid && address.cluster === cluster ? result.detail : null;
   }
 
-  #noteMove(node: string | null, nowMs: number): void {
+  #trackMove(node: string | null, nowMs: number): void {
     if (node === null || node === this.#node) return;
     if (this.#node !== null) this.#moved = { from: this.#node, to: node, atMs: nowMs };
     this.#node = node;
@@ -174,8 +174,8 @@ export class GuestView {
   }
 }
 
-function banners(facts: GuestPageFacts): readonly Banner[] {
-  const { entry, result, nowMs, model, guest } = facts;
+function banners(input: GuestPageInput): readonly Banner[] {
+  const { entry, result, nowMs, model, guest } = input;
   if (entry === undefined) return [];
   const guestId = guest === null ? '' : model.guestId(entry.id, guest.vmid);
   const list = pageBanners(model, [entry], nowMs, guestId);

@@ -1,5 +1,5 @@
 import type { NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
-import { changesBySubject, describeDrift, wholes } from './driftWords.ts';
+import { changesBySubject, describeDrift, topLevelKinds } from './driftWords.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Groups the differences between Proxmox and NetBox by cluster. */
@@ -26,7 +26,7 @@ export interface ClusterDrift {
   /** The number of objects that could not be compared or written, including those that all clusters share. */
   readonly failed: number;
   /** Why the cluster was skipped; `null` if it was compared. */
-  readonly unread: string | null;
+  readonly skipReason: string | null;
 }
 
 /** Returns the differences of each cluster, sorted by key. The given clusters are included even if they have none. */
@@ -34,8 +34,8 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
   const bySubject = changesBySubject(report);
   const entries = [...bySubject].flatMap(([subject, changes]): (DriftEntry & { cluster: string })[] => {
     if (subject === null) return [];
-    const own = changes.find(({ kind }) => wholes.has(kind));
-    const isNew = own?.action === 'create';
+    const ownChange = changes.find(({ kind }) => topLevelKinds.has(kind));
+    const isNew = ownChange?.action === 'create';
     return [
       {
         subject,
@@ -43,7 +43,7 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
         isNew,
         // The parts of a missing object are missing too, so they are not listed.
         differences: isNew ? [netboxViewMessages.missingInNetBox()] : changes.flatMap(describeDrift),
-        url: own?.url ?? null,
+        url: ownChange?.url ?? null,
       },
     ];
   });
@@ -58,7 +58,7 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
     questions: report.questions.filter(({ name }) => clusterOf(name) === cluster),
     gone: report.gone.filter((guest) => guest.cluster === cluster),
     failed: report.failed.filter((object) => object.cluster === cluster || object.cluster === null).length,
-    unread: report.unreadClusters.find((unread) => unread.cluster === cluster)?.why ?? null,
+    unread: report.unreadClusters.find((skipReason) => skipReason.cluster === cluster)?.why ?? null,
   }));
 }
 

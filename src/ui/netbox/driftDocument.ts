@@ -28,13 +28,13 @@ export function driftDocument(
     if (problems.length < maxProblems) problems.push({ line: lines.length, message });
     lines.push(text);
   };
-  for (const { cluster, entries, questions, orphans, unread } of driftByCluster(difference, [])) {
+  for (const { cluster, entries, questions, orphans, skipReason } of driftByCluster(difference, [])) {
     const name = plainText(labelOf(`cluster:${cluster}`), 60);
     lines.push(
       '',
-      unread === null
+      skipReason === null
         ? name
-        : netboxViewMessages.reportClusterSkipped({ cluster: name, reason: plainText(unread, 300) }),
+        : netboxViewMessages.reportClusterSkipped({ cluster: name, reason: plainText(skipReason, 300) }),
     );
     for (const { subject, differences } of entries) {
       const label = plainText(labelOf(subject), 80);
@@ -47,9 +47,9 @@ export function driftDocument(
         }),
       );
     }
-    for (const { object, origin: given } of questions) {
+    for (const { object, origin: rawOrigin } of questions) {
       const label = plainText(object, 80);
-      const origin = plainText(given, 120);
+      const origin = plainText(rawOrigin, 120);
       add(
         `  ${label}: ${netboxViewMessages.possibleMatch({ origin })}`,
         netboxViewMessages.matchProblem({ object: label, cluster: name, origin }),

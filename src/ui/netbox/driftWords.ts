@@ -5,12 +5,12 @@ import { netboxViewMessages } from './netboxViewMessages.ts';
 /** Describes and groups the changes in a NetBox report. */
 
 /** The NetBox kinds for a cluster, a node and a guest. All other kinds are parts of these, or shared objects. */
-export const wholes: ReadonlySet<string> = new Set(['cluster', 'device', 'virtual machine']);
+export const topLevelKinds: ReadonlySet<string> = new Set(['cluster', 'device', 'virtual machine']);
 
 /** Describes a change that an update would make, with one short text per changed field. */
 export function describeDrift({ action, kind, object, fields }: NetBoxChange): string[] {
-  const isWhole = wholes.has(kind);
-  const name = isWhole ? '' : `${kind} ${plainText(object, 100)}: `;
+  const isTopLevel = topLevelKinds.has(kind);
+  const name = isTopLevel ? '' : `${kind} ${plainText(object, 100)}: `;
   if (action === 'create') return [`${name}${netboxViewMessages.missingInNetBox()}`];
   if (action === 'remove') return [`${name}${netboxViewMessages.deletedInProxmox()}`];
   return fields.map(

@@ -9,22 +9,22 @@ export function netboxFacts(model: FleetModel, id: string): Fact[] {
   const note = model.netbox(id);
   if (note === undefined) return [];
   const { object, drift } = note;
-  const places = [
+  const attributes = [
     [netboxViewMessages.site(), object?.site],
     [netboxViewMessages.tenant(), object?.tenant],
     [netboxViewMessages.role(), object?.role],
   ] as const;
   const [first = '', ...others] = drift;
-  const differs =
+  const driftSummary =
     others.length === 0 ? first : commonMessages.listAndMore({ list: first, count: others.length });
   const name = plainText(object?.name ?? '', 60);
   return [
-    ...places.flatMap(([label, value]): Fact[] =>
+    ...attributes.flatMap(([label, value]): Fact[] =>
       value === null || value === undefined ? [] : [{ label, value: plainText(value, 80) }],
     ),
     {
       label: netboxViewMessages.inNetBox(),
-      value: [name, differs].filter((text) => text !== '').join(' · '),
+      value: [name, driftSummary].filter((text) => text !== '').join(' · '),
       ...(object === null ? {} : { action: { kind: 'openInNetBox', id } }),
     },
   ];

@@ -8,7 +8,7 @@ import { recordOfSubject } from './netboxSubjects.ts';
  * Stores the NetBox object and differences of each cluster, node and guest in the model, for the tree, pages and
  * menus.
  */
-export function noteNetBox(model: FleetModel, snapshots: readonly NetBoxSnapshot[]): void {
+export function updateNetBoxNotes(model: FleetModel, snapshots: readonly NetBoxSnapshot[]): void {
   const known = new Map(snapshots.map((snapshot) => [snapshot.connectionId, snapshot]));
   for (const { id: connectionId } of model.connections)
     model.setNetBox(connectionId, notesOf(known.get(connectionId)));

@@ -20,31 +20,31 @@ import { subjectLabel } from './subjectLabel.ts';
 /** The page that lists the differences between Proxmox and NetBox. */
 
 /** Maximum number of rows per cluster. A full update also includes the rows that are not shown. */
-const shownRows = 500;
+const maxRows = 500;
 /** Maximum number of differences shown per object. */
 const maxDifferences = 12;
 
 /** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
   about: string,
-  surroundings: PageSurroundings,
+  services: PageSurroundings,
   poller: NetBoxPoller,
 ): ConsolePage | null {
-  return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, surroundings, poller) : null;
+  return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, services, poller) : null;
 }
 
 class NetBoxPage extends BasePage implements ConsolePage {
   readonly about: string;
-  readonly #surroundings: PageSurroundings;
+  readonly #services: PageSurroundings;
   readonly #poller: NetBoxPoller;
   #watch: Disposable | null = null;
   /** The subjects selected for a partial update. */
-  #chosen: readonly string[] = [];
+  #selected: readonly string[] = [];
 
-  constructor(about: string, surroundings: PageSurroundings, poller: NetBoxPoller) {
+  constructor(about: string, services: PageSurroundings, poller: NetBoxPoller) {
     super();
     this.about = about;
-    this.#surroundings = surroundings;
+    this.#services = services;
     this.#poller = poller;
     this.owned.add(poller.onDidChange(() => this.changed.fire()));
   }
@@ -58,14 +58,14 @@ class NetBoxPage extends BasePage implements ConsolePage {
         ? []
         : driftByCluster(
             difference,
-            this.#surroundings.model.clustersOf(this.about).map(({ record }) => record.key),
+            this.#services.model.clustersOf(this.about).map(({ record }) => record.key),
           );
     const known = new Set(clusters.flatMap(({ entries }) => entries.map(({ subject }) => subject)));
-    this.#chosen = this.#chosen.filter((subject) => known.has(subject));
+    this.#selected = this.#selected.filter((subject) => known.has(subject));
     const status = netboxStatus(snapshot);
     const count = clusters.reduce((sum, drift) => sum + driftCount(drift), 0);
-    const busy = state.running === null ? null : netboxViewMessages.updateInProgress();
-    const isSelection = this.#chosen.length > 0;
+    const busyReason = state.running === null ? null : netboxViewMessages.updateInProgress();
+    const hasSelection = this.#selected.length > 0;
     return {
       tab: 'NetBox',
       title: 'NetBox',
@@ -78,10 +78,10 @@ class NetBoxPage extends BasePage implements ConsolePage {
         {
           ...ownButton(
             'update',
-            isSelection
-              ? netboxViewMessages.updateSelected({ count: this.#chosen.length })
+            hasSelection
+              ? netboxViewMessages.updateSelected({ count: this.#selected.length })
               : netboxViewMessages.update(),
-            busy ?? (known.size === 0 ? netboxViewMessages.noDifferences() : null),
+            busyReason ?? (known.size === 0 ? netboxViewMessages.noDifferences() : null),
           ),
           isMain: true,
         },
@@ -104,17 +104,17 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   async handle({ name, value }: PageInput): Promise<void> {
-    const { run } = this.#surroundings;
+    const { run } = this.#services;
     const target = (subjects: readonly string[]) => ({ connectionId: this.about, subjects });
     switch (name) {
       case 'choose':
-        this.#chosen = this.#chosen.includes(value)
-          ? this.#chosen.filter((subject) => subject !== value)
-          : [...this.#chosen, value];
+        this.#selected = this.#selected.includes(value)
+          ? this.#selected.filter((subject) => subject !== value)
+          : [...this.#selected, value];
         this.changed.fire();
         return;
       case 'update':
-        return run('proxbox.netbox.update', target(value === '' ? this.#chosen : [value]));
+        return run('proxbox.netbox.update', target(value === '' ? this.#selected : [value]));
       case 'adopt':
         return run('proxbox.netbox.adopt', target(value === '' ? [] : [value]));
       case 'compare':
@@ -122,7 +122,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
         return run(`proxbox.netbox.${name}`, target([]));
       case 'open':
         // Open only URLs that the server itself reported as NetBox pages.
-        if (this.#isKnown(value)) return run('vscode.open', value);
+        if (this.#isReportedUrl(value)) return run('vscode.open', value);
     }
   }
 
@@ -136,20 +136,20 @@ class NetBoxPage extends BasePage implements ConsolePage {
     super.dispose();
   }
 
-  #isKnown(url: string): boolean {
+  #isReportedUrl(url: string): boolean {
     const { changes = [], questions = [], gone = [] } = this.#poller.snapshot(this.about)?.difference ?? {};
     return /^https?:/i.test(url) && [...changes, ...questions, ...gone].some((object) => object.url === url);
   }
 
   #clusterBlock(drift: ClusterDrift): PageBlock {
-    const { cluster, entries, questions, orphans: gone, unread } = drift;
+    const { cluster, entries, questions, orphans: gone, skipReason } = drift;
     const name = this.#label(`cluster:${cluster}`);
     const title = `${name}: ${clusterDriftState(drift).label}`;
-    const left = entries.length - shownRows;
+    const omitted = entries.length - maxRows;
     return section(
       `cluster ${cluster}`,
       title,
-      unread === null ? null : text(netboxViewMessages.clusterSkipped({ reason: plainText(unread, 400) })),
+      skipReason === null ? null : text(netboxViewMessages.clusterSkipped({ reason: plainText(skipReason, 400) })),
       entries.length === 0
         ? null
         : {
@@ -160,9 +160,9 @@ class NetBoxPage extends BasePage implements ConsolePage {
               { title: netboxViewMessages.differenceColumn() },
               { title: '' },
             ],
-            rows: entries.slice(0, shownRows).map((entry) => this.#entryRow(entry)),
+            rows: entries.slice(0, maxRows).map((entry) => this.#entryRow(entry)),
           },
-      left > 0 ? text(netboxViewMessages.omittedRows({ count: left })) : null,
+      omitted > 0 ? text(netboxViewMessages.omittedRows({ count: omitted })) : null,
       questions.length === 0
         ? null
         : {
@@ -187,7 +187,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
                     waiting === 0 ? null : netboxViewMessages.partsWaiting({ count: waiting }),
                     adoptionText(question),
                   ).trim(),
-                  spaced([
+                  withSeparators([
                     ...netboxLink(url, label),
                     input(netboxViewMessages.adopt(), label, 'adopt', subject),
                   ]),
@@ -220,25 +220,25 @@ class NetBoxPage extends BasePage implements ConsolePage {
 
   #entryRow({ subject, differences: parts, isNew, url }: DriftEntry): ListRow {
     const label = this.#label(subject);
-    const isChosen = this.#chosen.includes(subject);
+    const isSelected = this.#selected.includes(subject);
     const id = recordOfSubject(this.about, subject);
     const more = parts.length - maxDifferences;
     const list = parts.slice(0, maxDifferences).join(' · ');
     return {
       tone: isNew ? 'calm' : 'warn',
       cells: [
-        isChosen ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
+        isSelected ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
         more > 0 ? commonMessages.listAndMore({ list, count: more }) : list,
-        spaced([
+        withSeparators([
           input(
-            isChosen ? netboxViewMessages.deselect() : netboxViewMessages.select(),
+            isSelected ? netboxViewMessages.deselect() : netboxViewMessages.select(),
             label,
             'choose',
             subject,
           ),
           ...(id === null ||
-          this.#surroundings.model.record(id) === undefined ||
-          !hasInterface(this.#surroundings.model, id)
+          this.#services.model.record(id) === undefined ||
+          !hasInterface(this.#services.model, id)
             ? []
             : [link('Proxmox', label, { kind: 'openInProxmox', id })]),
           ...netboxLink(url, label),
@@ -248,7 +248,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   #label(subject: string): string {
-    return subjectLabel(this.#surroundings.model, this.about, subject);
+    return subjectLabel(this.#services.model, this.about, subject);
   }
 }
 
@@ -256,7 +256,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
 function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBlock[] {
   const shared = changes.filter(({ subject }) => subject === null);
   const list = (id: string, title: string, items: readonly Line[]): PageBlock[] =>
-    items.length === 0 ? [] : [section(id, title, lines(items.slice(0, shownRows)))];
+    items.length === 0 ? [] : [section(id, title, lines(items.slice(0, maxRows)))];
   return [
     ...(gone.length === 0
       ? []
@@ -288,7 +288,7 @@ function link(label: string, about: string, action: PageAction): Span {
   return { link: label, about, action };
 }
 
-function spaced(parts: readonly Span[]): Span[] {
+function withSeparators(parts: readonly Span[]): Span[] {
   return parts.flatMap((label, index) => (index === 0 ? [label] : [' · ', label]));
 }
 

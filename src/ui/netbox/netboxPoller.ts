@@ -2,7 +2,7 @@ import type { NetBoxClient } from '../../client/netboxClient.ts';
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
-import { intentSentence } from '../changes/intentErrors.ts';
+import { formatIntentError } from '../changes/intentErrors.ts';
 import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
@@ -29,16 +29,16 @@ export interface NetBoxSnapshot {
 }
 
 /** Poll intervals: while an update is running, while a view is visible, and in the background. */
-const busyEveryMs = 1_000;
-const seenEveryMs = 10_000;
-const restEveryMs = 300_000;
+const busyIntervalMs = 1_000;
+const visibleIntervalMs = 10_000;
+const idleIntervalMs = 300_000;
 
 /** A comparison reads every guest, so a visible one is repeated only after this time. */
-const comparedForMs = 600_000;
-const failedForMs = 60_000;
+const comparisonTtlMs = 600_000;
+const comparisonRetryMs = 60_000;
 
 /** Cron jobs and users change NetBox without the server's knowledge, so its objects are reloaded after this time. */
-const objectsForMs = 600_000;
+const objectsTtlMs = 600_000;
 
 /** When the expensive requests were last sent to a server. */
 interface RequestHistory {
@@ -56,17 +56,17 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
   /** Compares Proxmox with NetBox. Never rejects. */
   async compare(connectionId: string): Promise<void> {
     const connection = this.connection(connectionId);
-    const before = this.known.get(connectionId);
-    if (connection === undefined || before === undefined || before.isComparing) return;
+    const previous = this.known.get(connectionId);
+    if (connection === undefined || previous === undefined || previous.isComparing) return;
     const history = this.#historyOf(connectionId);
     history.comparedAtMs = this.clock.now();
-    this.#put({ ...before, isComparing: true });
-    const found = await this.#try(connection, async () => ({
+    this.#publish({ ...previous, isComparing: true });
+    const result = await this.#attempt(connection, async () => ({
       difference: await connection.netbox.difference(),
       comparedAtMs: this.clock.now(),
     }));
-    history.comparisonFailure = found.failure ?? null;
-    this.#put({ ...(this.known.get(connectionId) ?? before), ...found, isComparing: false });
+    history.comparisonFailure = result.failure ?? null;
+    this.#publish({ ...(this.known.get(connectionId) ?? previous), ...result, isComparing: false });
   }
 
   /** Polls immediately and reloads the NetBox objects. Never rejects. */
@@ -80,14 +80,14 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     const connection = this.connection(connectionId);
     if (connection === undefined) throw new Error(netboxViewMessages.connectionDisabled());
     const state = await connection.netbox.update(request);
-    const before = this.known.get(connectionId);
-    if (before !== undefined) this.#put({ ...before, state });
+    const previous = this.known.get(connectionId);
+    if (previous !== undefined) this.#publish({ ...previous, state });
     this.reschedule();
   }
 
   protected override pauseMs(isWatched: boolean): number {
     const isBusy = this.snapshots.some(({ state }) => state.running !== null);
-    return isBusy ? busyEveryMs : isWatched ? seenEveryMs : restEveryMs;
+    return isBusy ? busyIntervalMs : isWatched ? visibleIntervalMs : idleIntervalMs;
   }
 
   #historyOf(connectionId: string): RequestHistory {
@@ -100,68 +100,68 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     return history;
   }
 
-  #put(snapshot: NetBoxSnapshot): void {
+  #publish(snapshot: NetBoxSnapshot): void {
     this.known.set(snapshot.connectionId, snapshot);
     this.announce();
   }
 
   protected override async read(connection: NetBoxConnection): Promise<void> {
     const { id, name, netbox } = connection;
-    const before = this.known.get(id);
+    const previous = this.known.get(id);
     let state: NetBoxState | null;
     try {
       state = await netbox.state();
     } catch (error) {
-      if (before !== undefined) this.known.set(id, { ...before, failure: intentSentence(error, name) });
+      if (previous !== undefined) this.known.set(id, { ...previous, failure: formatIntentError(error, name) });
       return;
     }
-    if (state === null || (before !== undefined && before.state.url !== state.url)) {
+    if (state === null || (previous !== undefined && previous.state.url !== state.url)) {
       this.known.delete(id);
       this.#history.delete(id);
     }
-    if (state !== null) await this.#take(connection, state);
+    if (state !== null) await this.#applyState(connection, state);
   }
 
-  async #take(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
+  async #applyState(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
     const { id, name, netbox } = connection;
-    const before = this.known.get(id);
+    const previous = this.known.get(id);
     const history = this.#historyOf(id);
     const nowMs = this.clock.now();
     // After a write to NetBox, the previous comparison is obsolete.
-    const isUpdated = before !== undefined && lastWriteOf(before.state) !== lastWriteOf(state);
+    const isUpdated = previous !== undefined && lastWriteOf(previous.state) !== lastWriteOf(state);
     const isDue =
-      before === undefined ||
-      before.failure !== history.comparisonFailure ||
+      previous === undefined ||
+      previous.failure !== history.comparisonFailure ||
       isUpdated ||
-      nowMs - history.objectsAtMs > objectsForMs;
+      nowMs - history.objectsAtMs > objectsTtlMs;
     if (isDue) history.objectsAtMs = nowMs;
-    const found = isDue ? await this.#try(connection, async () => ({ objects: await netbox.objects() })) : {};
-    const { failure = null } = found;
+    const result = isDue ? await this.#attempt(connection, async () => ({ objects: await netbox.objects() })) : {};
+    const { failure = null } = result;
     this.known.set(id, {
-      ...unknownYet,
+      ...emptySnapshot,
       ...this.known.get(id),
       ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
-      ...found,
+      ...result,
       failure: failure ?? history.comparisonFailure,
       connectionId: id,
       connectionName: name,
       state,
     });
-    const isOld =
-      nowMs - history.comparedAtMs > (history.comparisonFailure === null ? comparedForMs : failedForMs);
+    const isExpired =
+      nowMs - history.comparedAtMs > (history.comparisonFailure === null ? comparisonTtlMs : comparisonRetryMs);
     const shouldCompare = this.isPageVisible && state.running === null && failure === null;
-    if (shouldCompare && (isUpdated || isOld)) void this.compare(id);
+    if (shouldCompare && (isUpdated || isExpired)) void this.compare(id);
   }
 
   /** Returns the result of a request, or its error as the `failure` field. */
-  async #try<Found extends Partial<NetBoxSnapshot>>(
+  async #attempt<Result extends Partial<NetBoxSnapshot>>(
     { name }: NetBoxConnection,
-    request: () => Promise<Found>,
+    request: () => Promise<Result>,
   ): Promise<Partial<NetBoxSnapshot>> {
     try {
       return { ...(await request()), failure: null };
     } catch (error) {
-      return { failure: intentSentence(error, name) };
+      return { failure: formatIntentError(error, name) };
     }
   }
 }
@@ -171,7 +171,7 @@ function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
   return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
 }
 
-const unknownYet = {
+const emptySnapshot = {
   objects: [],
   difference: null,
   comparedAtMs: null,

@@ -25,7 +25,7 @@ export interface NetBoxLabels {
 }
 
 /** Maximum number of rows per cluster. The NetBox page shows more. */
-const shownRows = 200;
+const maxRows = 200;
 
 /** Returns a row for each server that syncs to NetBox, with its clusters and their differences as children. */
 export function netboxRows(snapshots: readonly NetBoxSnapshot[], labels: NetBoxLabels): ListRow[] {
@@ -145,12 +145,12 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
 /** Returns the sync state of one cluster. */
 export function clusterDriftState(drift: ClusterDrift): StateView {
   const count = driftCount(drift);
-  if (drift.unread !== null)
+  if (drift.skipReason !== null)
     return stateView(
       netboxViewMessages.notCompared,
       'unknown',
       'question',
-      netboxViewMessages.clusterSkipped({ reason: plainText(drift.unread, 300) }),
+      netboxViewMessages.clusterSkipped({ reason: plainText(drift.skipReason, 300) }),
     );
   if (count > 0)
     return stateView(
@@ -176,7 +176,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
   const state = clusterDriftState(drift);
   const rows = [
     ...entries.map((entry) =>
-      leaf(
+      leafRow(
         connectionId,
         entry.subject,
         plainText(labels.labelOf(connectionId, entry.subject), 80),
@@ -185,7 +185,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
       ),
     ),
     ...questions.map(({ subject, object, origin }) =>
-      leaf(
+      leafRow(
         connectionId,
         `question/${subject}`,
         plainText(object, 80),
@@ -194,7 +194,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
       ),
     ),
     ...gone.map(({ netboxId, object, vmid, isMarked }) =>
-      leaf(
+      leafRow(
         connectionId,
         `gone/${netboxId}`,
         `${vmid} ${plainText(object, 80)}`,
@@ -203,7 +203,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
       ),
     ),
   ];
-  const left = rows.length - shownRows;
+  const omitted = rows.length - maxRows;
   return {
     id: `netbox/${connectionId}/cluster:${cluster}`,
     label: name,
@@ -213,12 +213,12 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
     tooltip: state.explanation,
     contextValue: count === 0 ? 'netbox+cluster' : 'netbox+cluster+differs',
     children:
-      left > 0
+      omitted > 0
         ? [
-            ...rows.slice(0, shownRows),
+            ...rows.slice(0, maxRows),
             messageRow(
               `netbox/${connectionId}/cluster:${cluster}/more`,
-              netboxViewMessages.moreRows({ count: left }),
+              netboxViewMessages.moreRows({ count: omitted }),
             ),
           ]
         : rows,
@@ -233,7 +233,7 @@ function openPage(connectionId: string): ListRow['open'] {
   return { command: 'proxbox.netbox.open', argument };
 }
 
-function leaf(
+function leafRow(
   connectionId: string,
   id: string,
   label: string,

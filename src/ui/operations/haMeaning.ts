@@ -6,7 +6,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
-import { outlookOf } from './haOutlook.ts';
+import { previewHaChange } from './haOutlook.ts';
 
 /** Describes the downtime and side effects of HA operations for their confirmation prompts. */
 
@@ -32,7 +32,7 @@ export function stateChangeDowntime(requestState: HaRequestedState, guests: read
  * Describes the downtime of a move; `null` if there is none. Relocation stops every guest, and migration stops
  * containers.
  */
-export function moveStops(
+export function migrationDowntime(
   verb: 'migrate_with_ha' | 'relocate_with_ha',
   guests: readonly Pick<Guest, 'status' | 'kind'>[],
 ): string | null {
@@ -48,12 +48,12 @@ export function moveStops(
 /** Describes how rules change when the given resources are removed from HA. */
 export function rulesAfterRemoval(rules: readonly HaRule[], sids: readonly string[]): string[] {
   return rules.flatMap(({ name, kind, resources }) => {
-    const left = resources.filter((sid) => !sids.includes(sid)).length;
-    if (left === resources.length) return [];
-    if (left === 0) return [haImpactMessages.ruleRemoved({ rule: nameText(name) })];
-    return kind === 'resourceAffinity' && left < 2
-      ? [haImpactMessages.ruleIneffective({ rule: nameText(name), count: left })]
-      : [haImpactMessages.ruleShrinks({ rule: nameText(name), count: left, total: resources.length })];
+    const remaining = resources.filter((sid) => !sids.includes(sid)).length;
+    if (remaining === resources.length) return [];
+    if (remaining === 0) return [haImpactMessages.ruleRemoved({ rule: nameText(name) })];
+    return kind === 'resourceAffinity' && remaining < 2
+      ? [haImpactMessages.ruleIneffective({ rule: nameText(name), count: remaining })]
+      : [haImpactMessages.ruleShrinks({ rule: nameText(name), count: remaining, total: resources.length })];
   });
 }
 
@@ -101,7 +101,7 @@ function withSettings(
 }
 
 /** Predicts the downtime and side effects of an operation on HA resources from the current cluster state. */
-export function haMeaning(
+export function haImpact(
   model: FleetModel,
   clusterId: string,
   request: {
@@ -110,30 +110,30 @@ export function haMeaning(
     readonly options: Readonly<Record<string, unknown>>;
   },
   nowMs: number,
-): { readonly stops?: string | null; readonly reported?: readonly string[] } {
+): { readonly downtime?: string | null; readonly sideEffects?: readonly string[] } {
   const { verb, guests, options } = request;
-  const requestState = haRequestedStates.find((one) => one === options.state);
-  if (verb === 'set_ha_state' && requestState !== undefined) return { stops: stateChangeDowntime(requestState, guests) };
-  if (verb === 'relocate_with_ha' || verb === 'migrate_with_ha') return { stops: moveStops(verb, guests) };
+  const requestState = haRequestedStates.find((item) => item === options.state);
+  if (verb === 'set_ha_state' && requestState !== undefined) return { downtime: stateChangeDowntime(requestState, guests) };
+  if (verb === 'relocate_with_ha' || verb === 'migrate_with_ha') return { downtime: migrationDowntime(verb, guests) };
   if (options.group !== undefined || options.failback !== undefined) {
     const resources = guests.map((guest) => withSettings(model, clusterId, guest, options));
-    const { lines, isQuiet } = outlookOf(model, clusterId, { resources }, nowMs);
-    const [first = null, ...reported] = lines;
-    return isQuiet ? {} : { stops: first, reported };
+    const { lines, hasNoImpact: isQuiet } = previewHaChange(model, clusterId, { resources }, nowMs);
+    const [first = null, ...sideEffects] = lines;
+    return isQuiet ? {} : { downtime: first, sideEffects };
   }
   if (verb !== 'remove_from_ha') return {};
   const sids = guests.map(sidOf);
   const rules = new Set(sids.flatMap((sid) => model.rulesReferencing(clusterId, sid)));
-  return { reported: rulesAfterRemoval([...rules], sids) };
+  return { sideEffects: rulesAfterRemoval([...rules], sids) };
 }
 
 /** The ways to treat guests while HA is disarmed, each with its button and description. */
 export const disarmModes = {
   freeze: {
     button: haImpactMessages.freezeButton(),
-    meaning: haImpactMessages.freezeDescription(),
+    description: haImpactMessages.freezeDescription(),
   },
-  ignore: { button: haImpactMessages.ignoreButton(), meaning: haImpactMessages.ignoreDescription() },
+  ignore: { button: haImpactMessages.ignoreButton(), description: haImpactMessages.ignoreDescription() },
 } as const;
 
 /** Describes the consequences of disarming a cluster's HA. */
@@ -144,6 +144,6 @@ export function disarmLines(model: FleetModel, clusterId: string): string[] {
   return [
     `${running === 0 ? haImpactMessages.noRunningHaGuests() : haImpactMessages.protectionLost({ count: running })} ${haImpactMessages.noFencing()}`,
     '',
-    ...Object.values(disarmModes).map(({ button, meaning }) => `${button}: ${meaning}`),
+    ...Object.values(disarmModes).map(({ button, description }) => `${button}: ${description}`),
   ];
 }

@@ -12,7 +12,7 @@ import { haImpactMessages } from './haImpactMessages.ts';
 /** Previews how HA will react to a change of its rules, groups or resources. */
 
 /** Maximum number of moves or findings that are listed individually. */
-const listed = 6;
+const maxListed = 6;
 
 /** A proposed change. Each record replaces the one with the same name or is added; a `null` record is deleted. */
 export interface HaChange {
@@ -22,41 +22,41 @@ export interface HaChange {
 }
 
 /** The predicted effects of a change, as lines of text. */
-export interface Outlook {
+export interface HaChangePreview {
   readonly lines: readonly string[];
   /** Whether the change moves no guests and causes no new findings. */
-  readonly isQuiet: boolean;
+  readonly hasNoImpact: boolean;
 }
 
 /** Predicts which guests a change will move, and which findings it will cause or resolve. */
-export function outlookOf(model: FleetModel, clusterId: string, change: HaChange, nowMs: number): Outlook {
+export function previewHaChange(model: FleetModel, clusterId: string, change: HaChange, nowMs: number): HaChangePreview {
   const snapshot = clusterSnapshotOf(model, clusterId);
   const entry = model.clusterEntry(clusterId);
   if (snapshot === null || entry === undefined)
-    return { lines: [haImpactMessages.predictionUnavailable()], isQuiet: false };
-  const outlook = afterChange(
+    return { lines: [haImpactMessages.predictionUnavailable()], hasNoImpact: false };
+  const prediction = afterChange(
     {
       snapshot,
       notCurrent: model.lastKnown(clusterId),
       nowMs: nowMs - model.clockOffsetMs(entry.connection.id),
       disarmedLimitMs: Number.POSITIVE_INFINITY,
     },
-    changed(snapshot, change),
+    applyChange(snapshot, change),
   );
   return {
-    lines: formatPrediction(outlook, entry.record.fencing.state === 'disarmed'),
-    isQuiet: outlook.moves.length === 0 && outlook.uncertainty === null && outlook.added.length === 0,
+    lines: formatPrediction(prediction, entry.record.fencing.state === 'disarmed'),
+    hasNoImpact: prediction.moves.length === 0 && prediction.uncertainty === null && prediction.added.length === 0,
   };
 }
 
-function changed(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange): ClusterSnapshot {
+function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange): ClusterSnapshot {
   const replaced = <T extends { readonly name: string }>(
     list: readonly T[],
-    by: { readonly name: string; readonly record: T | null } | undefined,
+    replacement: { readonly name: string; readonly record: T | null } | undefined,
   ): readonly T[] =>
-    by === undefined
+    replacement === undefined
       ? list
-      : [...list.filter(({ name }) => name !== by.name), ...(by.record === null ? [] : [by.record])];
+      : [...list.filter(({ name }) => name !== replacement.name), ...(replacement.record === null ? [] : [replacement.record])];
   return {
     ...snapshot,
     rules: replaced(snapshot.rules, rule),
@@ -64,7 +64,7 @@ function changed(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange
     resources:
       resources === undefined
         ? snapshot.resources
-        : [...snapshot.resources.filter(({ sid }) => !resources.some((one) => one.sid === sid)), ...resources],
+        : [...snapshot.resources.filter(({ sid }) => !resources.some((item) => item.sid === sid)), ...resources],
   };
 }
 
@@ -73,15 +73,15 @@ export function formatPrediction({ moves, uncertainty: doubt, added, mended }: C
   return [
     ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
     ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),
-    ...shortened(moves.map(moveLine)),
+    ...truncateLines(moves.map(moveLine)),
     ...(doubt === null ? [] : [doubt]),
     ...(added.length === 0 ? [] : ['', haImpactMessages.newFindings({ count: added.length })]),
-    ...shortened(
+    ...truncateLines(
       added.map((finding) => `${findingState(finding).label}: ${finding.title}. ${finding.explanation}`),
     ),
     ...(mended.length === 0
       ? []
-      : ['', ...shortened(mended.map(({ title }) => haImpactMessages.resolvedFinding({ title })))]),
+      : ['', ...truncateLines(mended.map(({ title }) => haImpactMessages.resolvedFinding({ title })))]),
   ];
 }
 
@@ -97,8 +97,8 @@ function moveLine({ resource, to, isOneOfSeveral, blocker: obstacle }: ForeseenM
     : haImpactMessages.liveMigration(move);
 }
 
-function shortened(lines: readonly string[]): string[] {
-  return lines.length <= listed
+function truncateLines(lines: readonly string[]): string[] {
+  return lines.length <= maxListed
     ? [...lines]
-    : [...lines.slice(0, listed), changeTextMessages.andMore({ count: lines.length - listed })];
+    : [...lines.slice(0, maxListed), changeTextMessages.andMore({ count: lines.length - maxListed })];
 }

@@ -23,7 +23,7 @@ export interface RuleDraft {
 }
 
 /** Converts a rule to a draft. Returns `null` if the extension cannot edit this kind of rule. */
-export function draftOfRule(rule: HaRule): RuleDraft | null {
+export function ruleToDraft(rule: HaRule): RuleDraft | null {
   const { kind, affinity, resources, nodes, strict, disabled, comment } = rule;
   if (kind === 'unknown' || affinity === 'unknown' || disabled === null) return null;
   if (kind === 'nodeAffinity' && (affinity === 'negative' || strict === null)) return null;
@@ -37,7 +37,7 @@ export function draftOfRule(rule: HaRule): RuleDraft | null {
           ? 'only'
           : 'prefer',
     resources,
-    nodes: nodesOf(nodes),
+    nodes: toDraftNodes(nodes),
     isDisabled: disabled,
     comment: comment ?? '',
   };
@@ -58,19 +58,19 @@ export function ruleOptions(draft: RuleDraft, digest: string | null): HaRuleOpti
 }
 
 /** Converts a draft to the record that HA would report, for use in predictions. */
-export function ruleOfDraft(draft: RuleDraft, cluster: string, name: string): HaRule {
+export function draftToRule(draft: RuleDraft, cluster: string, name: string): HaRule {
   const { kind, resources, nodes, isDisabled, comment } = draft;
-  const isAboutNodes = kind === 'prefer' || kind === 'only';
+  const isNodeAffinity = kind === 'prefer' || kind === 'only';
   return {
     id: `rule:${cluster}/${name}`,
     cluster,
     name,
-    kind: isAboutNodes ? 'nodeAffinity' : 'resourceAffinity',
-    rawType: isAboutNodes ? 'node-affinity' : 'resource-affinity',
+    kind: isNodeAffinity ? 'nodeAffinity' : 'resourceAffinity',
+    rawType: isNodeAffinity ? 'node-affinity' : 'resource-affinity',
     affinity: kind === 'apart' ? 'negative' : 'positive',
-    nodes: isAboutNodes ? recordNodes(nodes) : [],
+    nodes: isNodeAffinity ? toRecordNodes(nodes) : [],
     resources: [...resources],
-    strict: isAboutNodes ? kind === 'only' : null,
+    strict: isNodeAffinity ? kind === 'only' : null,
     disabled: isDisabled,
     comment: comment === '' ? null : comment,
     order: null,
@@ -89,10 +89,10 @@ export interface GroupDraft {
 }
 
 /** Converts a group to a draft. Returns `null` if some of its settings were not reported. */
-export function draftOfGroup({ nodes, restricted, nofailback, comment }: HaGroup): GroupDraft | null {
+export function groupToDraft({ nodes, restricted, nofailback, comment }: HaGroup): GroupDraft | null {
   return restricted === null || nofailback === null
     ? null
-    : { nodes: nodesOf(nodes), isRestricted: restricted, hasFailback: !nofailback, comment: comment ?? '' };
+    : { nodes: toDraftNodes(nodes), isRestricted: restricted, hasFailback: !nofailback, comment: comment ?? '' };
 }
 
 /** Converts a group draft to the options of a request. */
@@ -108,13 +108,13 @@ export function groupOptions(draft: GroupDraft, digest: string | null): HaGroupO
 }
 
 /** Converts a draft to the record that HA would report, for use in predictions. */
-export function groupOfDraft(draft: GroupDraft, cluster: string, name: string): HaGroup {
+export function draftToGroup(draft: GroupDraft, cluster: string, name: string): HaGroup {
   const { nodes, isRestricted, hasFailback, comment } = draft;
   return {
     id: `group:${cluster}/${name}`,
     cluster,
     name,
-    nodes: recordNodes(nodes),
+    nodes: toRecordNodes(nodes),
     restricted: isRestricted,
     nofailback: !hasFailback,
     comment: comment === '' ? null : comment,
@@ -130,12 +130,12 @@ export function nodesText(nodes: HaGroupOptions['nodes']): string {
 /** Parses nodes and their priorities. Returns an error message if the input is invalid. */
 export function parseNodes(text: string, known: readonly string[]): HaGroupOptions['nodes'] | string {
   const nodes: HaGroupOptions['nodes'] = [];
-  for (const part of text.split(/[,;\s]+/).filter((one) => one !== '')) {
+  for (const part of text.split(/[,;\s]+/).filter((item) => item !== '')) {
     const [name = '', priority, ...rest] = part.split(':');
     if (!known.includes(name)) return haImpactMessages.unknownNode({ node: name, nodes: known.join(', ') });
     if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
       return haImpactMessages.invalidPriority({ entry: part, node: name });
-    if (nodes.some((one) => one.name === name)) return haImpactMessages.duplicateNode({ node: name });
+    if (nodes.some((item) => item.name === name)) return haImpactMessages.duplicateNode({ node: name });
     nodes.push({
       name,
       ...(priority === undefined || Number(priority) === 0 ? {} : { priority: Number(priority) }),
@@ -144,10 +144,10 @@ export function parseNodes(text: string, known: readonly string[]): HaGroupOptio
   return nodes.length === 0 ? haImpactMessages.noNodes() : nodes;
 }
 
-function nodesOf(nodes: readonly PrioritizedNode[]): HaGroupOptions['nodes'] {
+function toDraftNodes(nodes: readonly PrioritizedNode[]): HaGroupOptions['nodes'] {
   return nodes.map(({ name, priority }) => ({ name, ...(priority ? { priority } : {}) }));
 }
 
-function recordNodes(nodes: HaGroupOptions['nodes']): PrioritizedNode[] {
+function toRecordNodes(nodes: HaGroupOptions['nodes']): PrioritizedNode[] {
   return nodes.map(({ name, priority = 0 }) => ({ name, priority }));
 }

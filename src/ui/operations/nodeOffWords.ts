@@ -13,8 +13,8 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 const shutdownTimeoutS = 180;
 
 /** Returns the sentences that describe what a reboot or shutdown of a node does to its guests and to quorum. */
-export function nodeOffLines(model: FleetModel, clusterId: string, node: string, operation: NodeOperation): string[] {
-  const quorum = quorumOutlook(model, clusterId, node);
+export function nodeShutdownLines(model: FleetModel, clusterId: string, node: string, operation: NodeOperation): string[] {
+  const quorum = predictQuorum(model, clusterId, node);
   const counts = { managed: 0, notManaged: 0, unknown: 0 };
   for (const id of model.index(clusterId).guestsOn(node)) {
     const guest = model.guest(id);
@@ -52,7 +52,7 @@ function haLines(count: number, operation: NodeOperation, canFailOver: boolean):
 }
 
 /** Predicts whether the cluster keeps quorum without the node. Returns `null` for a standalone node. */
-function quorumOutlook(
+function predictQuorum(
   model: FleetModel,
   clusterId: string,
   node: string,

@@ -4,7 +4,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../domain/text/verbWords.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import type { OperationRejection } from './operateGate.ts';
-import { gateOf, type OperationCommand } from './whyOff.ts';
+import { availabilityOf, type OperationCommand } from './whyOff.ts';
 
 /** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
 
@@ -30,14 +30,14 @@ interface DisabledCommand {
 function disabledCommands(
   model: FleetModel,
   id: string,
-): { readonly group: string; readonly held: readonly DisabledCommand[]; readonly isAll: boolean }[] {
-  const gate = gateOf(model, id);
+): { readonly group: string; readonly disabled: readonly DisabledCommand[]; readonly isAll: boolean }[] {
+  const gate = availabilityOf(model, id);
   return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
-    const fit = commands
+    const applicable = commands
       .map((command) => ({ order: command, rejection: gate(command) }))
       .filter(({ rejection }) => rejection?.reason !== 'unfit');
-    const held = fit.flatMap(({ order: command, rejection }) => (rejection === null ? [] : [{ order: command, refusal: rejection }]));
-    return { group, held, isAll: held.length > 0 && held.length === fit.length };
+    const disabled = applicable.flatMap(({ order: command, rejection }) => (rejection === null ? [] : [{ order: command, refusal: rejection }]));
+    return { group, held: disabled, isAll: disabled.length > 0 && disabled.length === applicable.length };
   });
 }
 
@@ -45,25 +45,25 @@ function disabledCommands(
  * Returns the context tags that disable a record's menu items: `off_start` for one command, or `off_guests` for a
  * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
  */
-export function offTags(model: FleetModel, id: string): string[] {
-  const tags = disabledCommands(model, id).flatMap(({ group, held, isAll }) => [
-    ...(isAll ? [`off_${group}`] : held.map(({ command }) => `off_${command}`)),
-    ...held.map(({ rejection }) => `why_${rejection.reason}`),
+export function disabledTags(model: FleetModel, id: string): string[] {
+  const tags = disabledCommands(model, id).flatMap(({ group, disabled, isAll }) => [
+    ...(isAll ? [`off_${group}`] : disabled.map(({ command }) => `off_${command}`)),
+    ...disabled.map(({ rejection }) => `why_${rejection.reason}`),
   ]);
   return [...new Set(tags)];
 }
 
 /** Explains which commands are disabled for a record and why, with one entry per reason. Empty if none are disabled. */
-export function offSentences(model: FleetModel, id: string): string[] {
+export function disabledReasons(model: FleetModel, id: string): string[] {
   const all = disabledCommands(model, id);
-  const sentences = new Map<string, string[]>();
-  for (const { command, rejection } of all.flatMap(({ held }) => held))
-    sentences.set(rejection.sentence, [...(sentences.get(rejection.sentence) ?? []), commandTitle(command)]);
-  const isWhole = sentences.size === 1 && all.every(({ isAll }) => isAll);
-  return [...sentences].map(([sentence, titles]) =>
-    isWhole
-      ? availabilityMessages.noneAvailable({ reason: sentence })
-      : availabilityMessages.someUnavailable({ commands: titles.join(', '), reason: sentence }),
+  const titlesByReason = new Map<string, string[]>();
+  for (const { command, rejection } of all.flatMap(({ disabled }) => disabled))
+    titlesByReason.set(rejection.text, [...(titlesByReason.get(rejection.text) ?? []), commandTitle(command)]);
+  const isFullyDisabled = titlesByReason.size === 1 && all.every(({ isAll }) => isAll);
+  return [...titlesByReason].map(([text, titles]) =>
+    isFullyDisabled
+      ? availabilityMessages.noneAvailable({ reason: text })
+      : availabilityMessages.someUnavailable({ commands: titles.join(', '), reason: text }),
   );
 }
 

@@ -8,51 +8,51 @@ import { runStateMessages } from '../changes/runStateMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 import type { GuestRowOperation } from './operateGate.ts';
 
-const listed = 12;
+const maxListed = 12;
 
 /**
  * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime.
  *
  * The last argument can override the operation's default warning and add further side effects.
  */
-export function operateConfirmation(
+export function operationConfirmation(
   operation: GuestRowOperation,
   guests: readonly Guest[],
   cluster: string,
   level: ProtectionLevel,
-  { stops = operationLabels[operation].warning, reported = [] as readonly string[] } = {},
+  { stops: downtime = operationLabels[operation].warning, reported: sideEffects = [] as readonly string[] } = {},
 ): Confirmation | null {
   const { title } = operationLabels[operation];
-  if (stops === null) return null;
+  if (downtime === null) return null;
   const [only] = guests;
-  const whom =
+  const subject =
     guests.length === 1 && only !== undefined
       ? changeLabel(only)
       : runStateMessages.guestCount({ count: guests.length });
-  const lines = [stops, ...sideEffects(operation, guests), ...reported];
+  const lines = [downtime, ...impliedEffects(operation, guests), ...sideEffects];
   if (guests.length > 1) {
-    lines.push('', ...guests.slice(0, listed).map((guest) => changeLabel(guest)));
-    if (guests.length > listed) lines.push(changeTextMessages.andMore({ count: guests.length - listed }));
+    lines.push('', ...guests.slice(0, maxListed).map((guest) => changeLabel(guest)));
+    if (guests.length > maxListed) lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
   }
   const name = plainText(cluster, 60);
   return level === 'protected'
     ? {
         kind: 'typed',
-        title: `${title} ${whom}`,
+        title: `${title} ${subject}`,
         prompt: `${lines.filter((line) => line !== '').join(' ')} ${haImpactMessages.typeClusterToContinue({ cluster: name })}`,
         expected: cluster,
-        mistake: changeTextMessages.clusterNameMismatch(),
+        mismatchMessage: changeTextMessages.clusterNameMismatch(),
       }
     : {
         kind: 'modal',
-        title: haImpactMessages.confirmQuestion({ operation: title, subject: whom, cluster: name }),
+        title: haImpactMessages.confirmQuestion({ operation: title, subject, cluster: name }),
         detail: lines.join('\n'),
         button: title,
       };
 }
 
 /** Describes the less obvious things that Proxmox and HA do as part of an operation. */
-function sideEffects(operation: GuestRowOperation, guests: readonly Guest[]): string[] {
+function impliedEffects(operation: GuestRowOperation, guests: readonly Guest[]): string[] {
   if (operation === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
     return [haImpactMessages.containerRebootTimeout()];
   if (operation !== 'shutdown' && operation !== 'stop') return [];

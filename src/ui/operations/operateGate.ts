@@ -14,7 +14,7 @@ import { availabilityMessages } from './availabilityMessages.ts';
 /** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
 
 /** Why an operation is disabled. `unfit` means that it does not apply to the target, so waiting will not help. */
-export type OffReason =
+export type DisabledReason =
   | 'notPermitted'
   | 'writesOff'
   | 'noQuorum'
@@ -26,8 +26,8 @@ export type OffReason =
 
 /** The reason why an operation cannot run, and the action that resolves it, if any. */
 export interface OperationRejection {
-  readonly reason: OffReason;
-  readonly sentence: string;
+  readonly reason: DisabledReason;
+  readonly text: string;
   readonly remedy: 'turnOnWrites' | null;
 }
 
@@ -52,15 +52,15 @@ export function checkWriteAccess(
   if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
     return {
       reason: 'writesOff',
-      sentence: availabilityMessages.clusterReadOnly({ cluster: permissions.clusterNameOf(cluster) }),
+      text: availabilityMessages.clusterReadOnly({ cluster: permissions.clusterNameOf(cluster) }),
       remedy: 'turnOnWrites',
     };
   return null;
 }
 
 /** Creates a rejection without a remedy. */
-export function rejection(reason: OffReason, sentence: string): OperationRejection {
-  return { reason, sentence, remedy: null };
+export function rejection(reason: DisabledReason, text: string): OperationRejection {
+  return { reason, text, remedy: null };
 }
 
 /** An operation that can be started from a guest's row. */
@@ -77,14 +77,14 @@ export function checkPrivileges(
   { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
 ): OperationRejection | null {
   if (missingPrivileges.length === 0) return null;
-  const lacking = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
+  const missing = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
     privileges.every((privilege) => missingPrivileges.includes(privilege)),
   );
-  return lacking === undefined
+  return missing === undefined
     ? null
     : rejection(
         'notPermitted',
-        availabilityMessages.missingPrivilege({ privilege: lacking.privileges[0] ?? '', path: lacking.path }),
+        availabilityMessages.missingPrivilege({ privilege: missing.privileges[0] ?? '', path: missing.path }),
       );
 }
 
@@ -100,21 +100,21 @@ export function checkHaAvailable(
 /** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
 export function inapplicableReason(operation: GuestRowOperation, guest: Guest): string | null {
   const { template, status, kind, haManaged } = guest;
-  const declared = isHaOperation(operation) ? null : declarationOf(operation);
-  if (template && declared?.supportsTemplates !== true) return availabilityMessages.isTemplate();
+  const definition = isHaOperation(operation) ? null : declarationOf(operation);
+  if (template && definition?.supportsTemplates !== true) return availabilityMessages.isTemplate();
   if (operation === 'add_to_ha') return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
-  if (declared === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
-  if (kind === 'lxc' && declared.containerRejection !== undefined) return availabilityMessages.isContainer();
+  if (definition === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
+  if (kind === 'lxc' && definition.containerRejection !== undefined) return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
   // The state may be a few seconds old and the server checks again, so reject only clear mismatches.
-  const { allowedStates: from, excludedStates: notFrom } = declared;
+  const { allowedStates: from, excludedStates: notFrom } = definition;
   return from?.includes(status) !== false && notFrom?.includes(status) !== true
     ? null
     : availabilityMessages.guestStatus({ status });
 }
 
 /** The state of the cluster and node that host a guest. */
-export interface GuestPlace
+export interface GuestLocation
   extends Pick<Cluster, 'quorum'>,
     Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
   readonly isNodeLost: boolean;
@@ -124,17 +124,17 @@ export interface GuestPlace
 export const noQuorum: OperationRejection = rejection('noQuorum', availabilityMessages.noQuorum());
 
 /** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
-export function guestOff(
+export function checkGuestOperation(
   operation: GuestRowOperation,
   guest: Guest,
-  place: GuestPlace,
+  location: GuestLocation,
   permissions: WritePermissions | undefined,
 ): OperationRejection | null {
   const isHa = isHaOperation(operation);
   return (
     checkWriteAccess(permissions, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
-    (isHa ? checkHaAvailable(place) : null) ??
-    guestHindrance(operation, guest, place)
+    (isHa ? checkHaAvailable(location) : null) ??
+    checkGuestPreconditions(operation, guest, location)
   );
 }
 
@@ -142,10 +142,10 @@ export function guestOff(
  * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
  * blocked.
  */
-export function guestHindrance(operation: GuestRowOperation, guest: Guest, place: GuestPlace): OperationRejection | null {
-  const { quorum, fencing, isNodeLost } = place;
-  const unfit = inapplicableReason(operation, guest);
-  if (unfit !== null) return rejection('unfit', unfit);
+export function checkGuestPreconditions(operation: GuestRowOperation, guest: Guest, location: GuestLocation): OperationRejection | null {
+  const { quorum, fencing, isNodeLost } = location;
+  const inapplicable = inapplicableReason(operation, guest);
+  if (inapplicable !== null) return rejection('unfit', inapplicable);
   const { lock, haManaged, haState } = guest;
   const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
   const blocker = operationBlocker(operation, {
@@ -158,7 +158,7 @@ export function guestHindrance(operation: GuestRowOperation, guest: Guest, place
       haState,
     },
   });
-  return blocker === null ? checkPrivileges(operation, place) : rejectionFor(blocker);
+  return blocker === null ? checkPrivileges(operation, location) : rejectionFor(blocker);
 }
 
 function rejectionFor(blocker: OperationBlocker): OperationRejection {

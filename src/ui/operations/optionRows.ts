@@ -12,15 +12,15 @@ export interface OptionRow {
 
 /** Converts the server's choices to quick pick items, with icons for warnings and blockers. */
 export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
-  return choices.map(({ value, detail, is_doubtful: hasWarning, obstacle: against }) => {
-    const blocker = against === null ? null : plainText(against, 200);
-    const meaning = plainText(detail ?? '', 300);
+  return choices.map(({ value, detail, is_doubtful: hasWarning, obstacle: rawBlocker }) => {
+    const blocker = rawBlocker === null ? null : plainText(rawBlocker, 200);
+    const detailText = plainText(detail ?? '', 300);
     return {
       value,
       label: plainText(value, 100),
       description:
         blocker === null
-          ? `${hasWarning === true ? '$(warning) ' : ''}${meaning}`
+          ? `${hasWarning === true ? '$(warning) ' : ''}${detailText}`
           : `$(circle-slash) ${blocker}`,
       obstacle: blocker,
     };

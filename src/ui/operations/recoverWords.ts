@@ -11,8 +11,8 @@ import { haImpactMessages } from './haImpactMessages.ts';
 /** Builds the confirmation text and the steps for recovering HA resources from the error state. */
 
 /** Number of task log lines that the confirmation shows. */
-const linesShown = 5;
-const guestsShown = 8;
+const maxLogLines = 5;
+const maxListedGuests = 8;
 
 /** These tasks only pass a request to HA. They fail because of the error state, so they are never its cause. */
 const haRequests: ReadonlySet<string> = new Set(['hastart', 'hastop', 'hamigrate']);
@@ -32,8 +32,8 @@ export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
  *
  * @param called the selected HA resources that have no guest
  */
-export function nothingToRecover(called: readonly HaResource[]): string {
-  const inError = called.find(({ state }) => state === 'error');
+export function nothingToRecoverText(resources: readonly HaResource[]): string {
+  const inError = resources.find(({ state }) => state === 'error');
   return inError === undefined
     ? haImpactMessages.nothingToRecover()
     : haImpactMessages.guestMissing({ resource: resourceLabel(inError) });
@@ -58,19 +58,19 @@ export interface FailedResource {
  */
 export function recoverLines(failed: readonly FailedResource[], offsetMs: number): string[] {
   const running = failed.filter(({ isRunning }) => isRunning).length;
-  const isOne = failed.length === 1;
+  const isSingle = failed.length === 1;
   return [
-    ...failed.slice(0, guestsShown).map((one) => failedLine(one, offsetMs)),
-    ...(failed.length > guestsShown
-      ? [changeTextMessages.andMore({ count: failed.length - guestsShown })]
+    ...failed.slice(0, maxListedGuests).map((item) => failedLine(item, offsetMs)),
+    ...(failed.length > maxListedGuests
+      ? [changeTextMessages.andMore({ count: failed.length - maxListedGuests })]
       : []),
-    ...(isOne ? logLines(failed[0]?.log ?? null) : []),
+    ...(isSingle ? logLines(failed[0]?.log ?? null) : []),
     '',
     haImpactMessages.recoverySteps({ count: failed.length }),
     ...(running === 0
       ? []
       : [
-          isOne
+          isSingle
             ? haImpactMessages.recoveryShutsDownOne()
             : haImpactMessages.recoveryShutsDownSome({ count: running }),
         ]),
@@ -95,7 +95,7 @@ function failedLine({ label: guest, node, task }: FailedResource, offsetMs: numb
 function logLines(log: TaskLog | null): string[] {
   return (log?.lines ?? [])
     .filter((line) => line.trim() !== '' && !line.startsWith('TASK ERROR'))
-    .slice(-linesShown)
+    .slice(-maxLogLines)
     .map((line) => `    ${plainText(line, 200)}`);
 }
 

@@ -41,7 +41,7 @@ export function returnSteps(
     return item.op === 'migrate' ? guest.node !== node : guest.node === node && guest.status !== 'running';
   };
   const away = openDepartures(runs.filter((run) => run.cluster === cluster)).filter(
-    (one) => one.node === node && isStillAway(one),
+    (item) => item.node === node && isStillAway(item),
   );
   const firstDrain = away.findIndex(({ isSingle }) => !isSingle);
   // The step keeps the recorded name, so that the server rejects a new guest with a reused VMID.
@@ -68,7 +68,7 @@ function openDepartures(runs: readonly IntentRun[]): Departure[] {
       const node = run.drain_node ?? item.node;
       if (vmid === null || node === null || !mayHaveHappened(run, item)) continue;
       // The guest was on this node when the step began, so an earlier departure from it is over.
-      const open = (byGuest.get(vmid) ?? []).filter((one) => one.node !== node);
+      const open = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
       const returnedAt =
         op === 'migrate' && item.status === 'succeeded'
           ? open.findIndex((one) => one.node === item.target_node)
@@ -82,11 +82,11 @@ function openDepartures(runs: readonly IntentRun[]): Departure[] {
   return [...byGuest.values()].flat().sort((a, b) => a.sequence - b.sequence);
 }
 
-function mayHaveHappened({ drain_node: drained }: IntentRun, { op, status, outcome }: RunItem): boolean {
+function mayHaveHappened({ drain_node: drainedNode }: IntentRun, { op, status, outcome }: RunItem): boolean {
   if (status === 'succeeded') return op === 'migrate' || op === 'shutdown' || op === 'start';
   // A drain skips a guest that HA has already moved along with its partner.
   return (
     op === 'migrate' &&
-    (outcome === 'partly_done' || outcome === 'unknown' || (status === 'skipped' && drained != null))
+    (outcome === 'partly_done' || outcome === 'unknown' || (status === 'skipped' && drainedNode != null))
   );
 }

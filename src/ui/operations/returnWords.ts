@@ -9,7 +9,7 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
 /** Describes the effects of moving guests back to a node after a drain. */
 
-const listed = 10;
+const maxListed = 10;
 
 /**
  * Describes what bringing guests back will do.
@@ -22,8 +22,8 @@ export function returnLines(steps: readonly OperateStep[], followers: readonly G
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
     if (names.length === 0) return [];
     const more =
-      names.length > listed ? ` ${changeTextMessages.andMore({ count: names.length - listed })}` : '';
-    return [format({ count: names.length, guests: `${names.slice(0, listed).join(', ')}${more}` })];
+      names.length > maxListed ? ` ${changeTextMessages.andMore({ count: names.length - maxListed })}` : '';
+    return [format({ count: names.length, guests: `${names.slice(0, maxListed).join(', ')}${more}` })];
   };
   const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
   return [

@@ -8,13 +8,13 @@ import type { OperationName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
-import { offTags } from './offWords.ts';
+import { disabledTags } from './offWords.ts';
 import { inapplicableReason } from './operateGate.ts';
 
 /** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
 
 /** Returns the operations that do not apply to a guest. */
-export function unfitForGuest(guest: Guest): OperationName[] {
+export function hiddenGuestOperations(guest: Guest): OperationName[] {
   return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
 }
 
@@ -22,20 +22,20 @@ export function unfitForGuest(guest: Guest): OperationName[] {
  * Returns the operations that do not apply to the guest of an HA resource. `guest` is `undefined` if it is not
  * listed.
  */
-export function unfitForResource(resource: HaResource, guest: Guest | undefined): OperationName[] {
+export function hiddenResourceOperations(resource: HaResource, guest: Guest | undefined): OperationName[] {
   const known = guest ?? missingGuest(resource);
-  return known === null ? [...guestOperationNames] : unfitForGuest(known);
+  return known === null ? [...guestOperationNames] : hiddenGuestOperations(known);
 }
 
 /** Returns the operations that do not apply to a node. */
-export function unfitForNode(node: ClusterNode): OperationName[] {
-  const isLost = isNodeOffline(node);
-  if (isLost === null) return [];
-  return isLost ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
+export function hiddenNodeOperations(node: ClusterNode): OperationName[] {
+  const isOffline = isNodeOffline(node);
+  if (isOffline === null) return [];
+  return isOffline ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
 }
 
 /** Returns the HA operations that do not apply to a cluster. */
-export function unfitForCluster({
+export function hiddenClusterOperations({
   fencing,
   placementModel,
 }: Pick<Cluster, 'fencing' | 'placementModel'>): OperationName[] {
@@ -53,25 +53,25 @@ export function unfitForCluster({
 
 /** Returns the space-separated tags of the hidden and disabled items in a record's context menu on a page. */
 export function menuTags(model: FleetModel, id: string): string {
-  return [hiddenOperationTags(model, id), ...offTags(model, id)].filter((tag) => tag !== '').join(' ');
+  return [hiddenOperationTags(model, id), ...disabledTags(model, id)].filter((tag) => tag !== '').join(' ');
 }
 
 function hiddenOperationTags(model: FleetModel, id: string): string {
   const [cluster, node, resource] = [model.cluster(id), model.node(id), model.resource(id)];
-  if (cluster !== undefined) return unfitForCluster(cluster).join(' ');
-  if (node !== undefined) return unfitForNode(node).join(' ');
+  if (cluster !== undefined) return hiddenClusterOperations(cluster).join(' ');
+  if (node !== undefined) return hiddenNodeOperations(node).join(' ');
   const guest =
     model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
-  return guest === null ? '' : unfitOnPage(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
+  return guest === null ? '' : hiddenOnGuestPage(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
 }
 
 /**
  * Returns the hidden operations for a guest's context menu on a page. The tree has separate tags for HA, errors and
  * locks.
  */
-export function unfitOnPage(guest: Guest, resource: HaResource | undefined): string {
+export function hiddenOnGuestPage(guest: Guest, resource: HaResource | undefined): string {
   return [
-    ...unfitForGuest(guest),
+    ...hiddenGuestOperations(guest),
     ...haResourceOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),
     ...(guest.lock === null ? ['unlock'] : []),
     ...(resource?.state === 'error' ? [] : ['recover']),
@@ -79,6 +79,6 @@ export function unfitOnPage(guest: Guest, resource: HaResource | undefined): str
 }
 
 /** Formats hidden operations for the context value of a tree row: "!start!resume". */
-export function unfitTags(operations: readonly string[]): string {
+export function hiddenTreeTags(operations: readonly string[]): string {
   return operations.map((operation) => `!${operation}`).join('');
 }

@@ -7,9 +7,9 @@ import { recoverButton, operationButton } from '../../domain/text/verbButton.ts'
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
-  type GuestPlace,
+  type GuestLocation,
   type GuestRowOperation,
-  guestOff,
+  checkGuestOperation,
   inapplicableReason,
   checkHaAvailable,
   type OperationRejection,
@@ -22,20 +22,20 @@ import {
 export function guestButtons(
   id: string,
   guest: Guest,
-  place: GuestPlace,
+  location: GuestLocation,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
   const rejection = checkWriteAccess(snapshot, guest.cluster);
   // Show either Start or Resume, never both.
-  const isHeld = inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
-  const absent = isHeld ? 'start' : 'resume';
+  const isPaused = inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
+  const omitted = isPaused ? 'start' : 'resume';
   const operations = guestOperationNames.filter((operation) => {
     const { hasButton, containerRejection: notForContainers } = declarationOf(operation);
-    const isKnown = guest.kind !== 'lxc' || notForContainers === undefined;
-    return hasButton === true && isKnown && operation !== absent;
+    const isSupported = guest.kind !== 'lxc' || notForContainers === undefined;
+    return hasButton === true && isSupported && operation !== omitted;
   });
-  const buttons = operations.map((operation) => guestButton(operation, id, guest, place, snapshot));
-  return [...buttons, ...remedyOf(rejection, id)];
+  const buttons = operations.map((operation) => guestButton(operation, id, guest, location, snapshot));
+  return [...buttons, ...remedyButtons(rejection, id)];
 }
 
 /** Returns the button for one operation on a guest, disabled with the reason if the operation is unavailable. */
@@ -43,13 +43,13 @@ export function guestButton(
   operation: GuestRowOperation,
   id: string,
   guest: Guest,
-  place: GuestPlace,
+  location: GuestLocation,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton {
-  return operationButton(operation, [id], guestOff(operation, guest, place, snapshot)?.sentence ?? null);
+  return operationButton(operation, [id], checkGuestOperation(operation, guest, location, snapshot)?.text ?? null);
 }
 
-function remedyOf(rejection: OperationRejection | null, id: string): ActionButton[] {
+function remedyButtons(rejection: OperationRejection | null, id: string): ActionButton[] {
   return rejection?.remedy === 'turnOnWrites'
     ? [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id } }]
     : [];
@@ -60,18 +60,18 @@ export function guestHaButtons(
   id: string,
   guest: Guest,
   resource: HaResource | undefined,
-  place: GuestPlace,
+  location: GuestLocation,
   snapshot: ChangesSnapshot | undefined,
 ): ActionButton[] {
   // The button that enables writes is on the guest card, so it is not repeated here.
-  const rejection = whyHaIsOff(guest.cluster, place, snapshot);
+  const rejection = checkHaAccess(guest.cluster, location, snapshot);
   const operations = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
     (operation) => (operation === 'add_to_ha') === (guest.haManaged === 'notManaged'),
   );
-  const sentence = rejection?.sentence ?? null;
+  const disabledReason = rejection?.text ?? null;
   const buttons = [
-    ...(resource?.state === 'error' ? [recoverButton([id], sentence)] : []),
-    ...operations.map((operation) => guestButton(operation, id, guest, place, snapshot)),
+    ...(resource?.state === 'error' ? [recoverButton([id], disabledReason)] : []),
+    ...operations.map((operation) => guestButton(operation, id, guest, location, snapshot)),
   ];
   return rejection?.remedy === 'turnOnWrites'
     ? buttons.map((button) => ({ ...button, isReasonShown: true }))
@@ -85,7 +85,7 @@ export function haStackButtons(
 ): ActionButton[] {
   const { key, mode, fencing, placementModel } = record;
   if (mode !== 'cluster') return [];
-  const rejection = whyHaIsOff(key, record, snapshot);
+  const rejection = checkHaAccess(key, record, snapshot);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
   const operations = [
@@ -93,12 +93,12 @@ export function haStackButtons(
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
   ];
   return [
-    ...operations.map((operation) => operationButton(operation, [id], rejection?.sentence ?? null)),
-    ...remedyOf(rejection, id),
+    ...operations.map((operation) => operationButton(operation, [id], rejection?.text ?? null)),
+    ...remedyButtons(rejection, id),
   ];
 }
 
-function whyHaIsOff(
+function checkHaAccess(
   key: string,
   cluster: Parameters<typeof checkHaAvailable>[0],
   snapshot: ChangesSnapshot | undefined,

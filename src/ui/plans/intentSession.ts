@@ -8,13 +8,13 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
 import type { KnownRequests } from '../changes/itemStanding.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
-import { type IntentFinding, type ReadIntent, readIntent } from '../documents/readIntent.ts';
+import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/readIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
-import { messageOf, NotDone } from './notDone.ts';
-import { placesOf, planFindings } from './planFindings.ts';
+import { messageOf, PlanError } from './notDone.ts';
+import { locateGuests, planDiagnostics } from './planFindings.ts';
 import { type ApplyBlocker, applyBlockers } from './planGate.ts';
-import { noteMoved, type Planned, planStatus, takePlan } from './plannedState.ts';
+import { detectStateChange, type StoredPlan, planStatus, storePlan } from './plannedState.ts';
 import type { PlanStatus } from './planStates.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
@@ -32,7 +32,7 @@ export interface IntentSessionOptions extends IntentTargetOptions {
 }
 
 /** Identifies a run by its connection and UUID. */
-export interface RunPlace {
+export interface RunLocation {
   readonly connectionId: string;
   readonly runUuid: string;
 }
@@ -44,38 +44,38 @@ export class IntentSession implements Disposable {
   readonly #subscription: Disposable;
   readonly #target: IntentTarget;
   #text = '';
-  #read: ReadIntent;
-  #planned: Planned | null = null;
+  #parsed: ParsedIntent;
+  #planned: StoredPlan | null = null;
   #planningSinceMs: number | null = null;
   #failure: string | null = null;
   #follower: RunFollower | null = null;
-  #runPlace: RunPlace | null = null;
+  #runLocation: RunLocation | null = null;
   #expiry: Disposable | null = null;
-  #places: { planned: Planned; read: ReadIntent; places: ReturnType<typeof placesOf> } | null = null;
+  #locations: { planned: StoredPlan; parsed: ParsedIntent; locations: ReturnType<typeof locateGuests> } | null = null;
   /** Fingerprint of the fleet state that affects this plan, so that only actual changes fire an event. */
   #fleetFingerprint = '';
   /** Incremented for each plan request, so that a late response to an older request is ignored. */
-  #turn = 0;
+  #generation = 0;
 
   readonly onDidChange: Event<void> = this.#changed.event;
 
   constructor(options: IntentSessionOptions) {
     this.#options = options;
     this.#target = new IntentTarget(options);
-    this.#read = readIntent('', options.language);
-    this.#subscription = options.model.onDidChange(() => this.#fleetChanged());
+    this.#parsed = parseIntent('', options.language);
+    this.#subscription = options.model.onDidChange(() => this.#onFleetChange());
   }
 
   dispose(): void {
-    this.#turn += 1;
+    this.#generation += 1;
     this.#subscription.dispose();
     this.#expiry?.dispose();
     this.#follower?.dispose();
     this.#changed.dispose();
   }
 
-  get read(): ReadIntent {
-    return this.#read;
+  get parsed(): ParsedIntent {
+    return this.#parsed;
   }
 
   get plan(): PlanReply | null {
@@ -87,8 +87,8 @@ export class IntentSession implements Disposable {
   }
 
   /** The current or finished run; `null` once a new plan replaces it. */
-  get runPlace(): RunPlace | null {
-    return this.#runPlace;
+  get runLocation(): RunLocation | null {
+    return this.#runLocation;
   }
 
   /** Returns the verdict for the change at an index of the plan. */
@@ -99,18 +99,18 @@ export class IntentSession implements Disposable {
   setText(text: string): void {
     if (text === this.#text) return;
     this.#text = text;
-    this.#read = readIntent(text, this.#options.language);
+    this.#parsed = parseIntent(text, this.#options.language);
     this.#changed.fire();
   }
 
   /** Returns the clusters of all connections that have the document's cluster key. */
   candidates(): readonly ClusterEntry[] {
-    return this.#target.candidates(this.#read);
+    return this.#target.candidates(this.#parsed);
   }
 
   /** Returns the document's cluster; `null` if there is no match or the match is ambiguous. */
   target(): ClusterEntry | null {
-    return this.#target.entry(this.#read);
+    return this.#target.entry(this.#parsed);
   }
 
   /**
@@ -126,7 +126,7 @@ export class IntentSession implements Disposable {
   subjectName(): string | null {
     const entry = this.subject();
     if (entry !== null) return clusterDisplayName(this.#options.model, entry);
-    return this.#planned?.document.cluster ?? this.#read.cluster;
+    return this.#planned?.document.cluster ?? this.#parsed.cluster;
   }
 
   chooseConnection(connectionId: string): void {
@@ -135,41 +135,41 @@ export class IntentSession implements Disposable {
   }
 
   /** Returns the document's errors and the plan's verdicts as diagnostics. */
-  findings(): IntentFinding[] {
+  findings(): IntentDiagnostic[] {
     const planned = this.#planned;
-    const own = [...this.#read.findings];
+    const own = [...this.#parsed.findings];
     if (own.length === 0 && this.candidates().length === 0 && this.#options.model.clusters().length > 0)
-      own.push(this.#target.unknownCluster(this.#read));
-    if (planned === null || planned.use !== 'none') return own;
+      own.push(this.#target.unknownCluster(this.#parsed));
+    if (planned === null || planned.usage !== 'none') return own;
     return [
       ...own,
-      ...planFindings({ plan: planned.plan, guests: planned.document.guests }, this.#read.source),
+      ...planDiagnostics({ plan: planned.plan, guests: planned.document.guests }, this.#parsed.source),
     ];
   }
 
   /** Returns the text offset of the change at an index of the plan; `null` if its guest was removed from the document. */
   offsetOf(index: number): number | null {
-    const place = this.#placesNow().get(index);
-    return place === undefined ? null : this.#read.source.valueRange(['guests', place.index, 'vmid']).start;
+    const location = this.#currentLocations().get(index);
+    return location === undefined ? null : this.#parsed.source.valueRange(['guests', location.index, 'vmid']).start;
   }
 
   /** Checks the changes against the live cluster. Errors are stored in the session instead of being thrown. */
-  async makePlan(): Promise<void> {
-    const turn = ++this.#turn;
-    const { document } = this.#read;
+  async createPlan(): Promise<void> {
+    const generation = ++this.#generation;
+    const { document } = this.#parsed;
     this.#failure = null;
     try {
-      if (!this.#options.isTrusted()) throw new NotDone(applyBlockerMessages.restrictedModeText());
-      if (document === null) throw new NotDone(this.#faultText());
-      if (this.#isRunning) throw new NotDone(applyBlockerMessages.runInProgressText());
-      const { entry, port } = this.#target.server(this.#read);
+      if (!this.#options.isTrusted()) throw new PlanError(applyBlockerMessages.restrictedModeText());
+      if (document === null) throw new PlanError(this.#documentErrorText());
+      if (this.#isRunning) throw new PlanError(applyBlockerMessages.runInProgressText());
+      const { entry, port } = this.#target.server(this.#parsed);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
       const plan = await port.plan(document.cluster, documentToDiffs(document));
-      if (turn !== this.#turn) return;
-      this.#takePlan(plan, document, entry);
+      if (generation !== this.#generation) return;
+      this.#storePlan(plan, document, entry);
     } catch (error) {
-      if (turn !== this.#turn) return;
+      if (generation !== this.#generation) return;
       this.#failure = messageOf(error);
     }
     this.#planningSinceMs = null;
@@ -179,7 +179,7 @@ export class IntentSession implements Disposable {
   /** Stops waiting for a plan. Planning is read-only, so there is nothing to undo. */
   cancelPlanning(): void {
     if (this.#planningSinceMs === null) return;
-    this.#turn += 1;
+    this.#generation += 1;
     this.#planningSinceMs = null;
     this.#changed.fire();
   }
@@ -195,7 +195,7 @@ export class IntentSession implements Disposable {
       clusterKnown: clusterId !== undefined && model.cluster(clusterId) !== undefined,
       lastKnown: clusterId === undefined ? null : model.lastKnown(clusterId),
       quorum: clusterId === undefined ? null : (model.cluster(clusterId)?.quorum ?? null),
-      running: this.#follower !== null && !this.#follower.isOver,
+      running: this.#follower !== null && !this.#follower.isFinished,
     });
   }
 
@@ -207,7 +207,7 @@ export class IntentSession implements Disposable {
       planned: this.#planned,
       planningSinceMs: this.#planningSinceMs,
       failure: this.#failure,
-      document: this.#read.document,
+      document: this.#parsed.document,
       nowMs: this.#options.clock.now(),
     });
   }
@@ -226,45 +226,45 @@ export class IntentSession implements Disposable {
     const [blocker] = this.blockers();
     const planned = this.#planned;
     if (blocker !== undefined || planned?.plan.plan_hash == null)
-      throw new NotDone(blocker?.sentence ?? applyBlockerMessages.notPlannedText());
-    const { entry, port } = this.#target.server(this.#read, planned.clusterId);
-    const place = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
-    const { runUuid } = place;
+      throw new PlanError(blocker?.sentence ?? applyBlockerMessages.notPlannedText());
+    const { entry, port } = this.#target.server(this.#parsed, planned.clusterId);
+    const location = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
+    const { runUuid } = location;
     const request = {
       runUuid,
       diffs: documentToDiffs(planned.document),
       planHash: planned.plan.plan_hash,
     };
-    this.#planned = { ...planned, use: 'sending' };
+    this.#planned = { ...planned, usage: 'sending' };
     // Record the run before sending it, so that it can be found after a window reload.
-    this.#runPlace = place;
+    this.#runLocation = location;
     this.#changed.fire();
-    const sent = await submitApply(port, planned.document.cluster, request);
-    if (sent.kind !== 'begun') {
-      const isMoved = sent.kind === 'refused' && sent.error.reason === 'plan_state_moved';
-      this.#planned = isMoved ? { ...planned, moved: sent.error.message } : planned;
-      this.#runPlace = null;
+    const result = await submitApply(port, planned.document.cluster, request);
+    if (result.kind !== 'begun') {
+      const hasStateChanged = result.kind === 'refused' && result.error.reason === 'plan_state_moved';
+      this.#planned = hasStateChanged ? { ...planned, stateChange: result.error.message } : planned;
+      this.#runLocation = null;
       this.#changed.fire();
-      throw sent.error;
+      throw result.error;
     }
-    this.#planned = { ...planned, use: 'applied' };
-    return this.#startFollowing(place, clusterDisplayName(this.#options.model, entry), port, sent.first);
+    this.#planned = { ...planned, usage: 'applied' };
+    return this.#startFollowing(location, clusterDisplayName(this.#options.model, entry), port, result.initialRun);
   }
 
   /**
    * Resumes following a run that was started before the window was reloaded. Retries while the server is unreachable.
    * Does nothing if the server does not know the run, or if a new plan has been created in the meantime.
    */
-  async resume(place: RunPlace): Promise<void> {
-    const port = this.#options.portOf(place.connectionId);
-    const first = await port?.run(place.runUuid).catch(() => undefined);
+  async resume(location: RunLocation): Promise<void> {
+    const port = this.#options.portOf(location.connectionId);
+    const first = await port?.run(location.runUuid).catch(() => undefined);
     if (port === null || first === null || this.#planned !== null || this.#planningSinceMs !== null) return;
-    const key = first?.cluster ?? this.#read.cluster ?? '';
+    const key = first?.cluster ?? this.#parsed.cluster ?? '';
     // If several clusters have the same key, the run determines which one the document is for.
-    if (this.target() === null) this.#target.choose(place.connectionId);
+    if (this.target() === null) this.#target.choose(location.connectionId);
     this.#startFollowing(
-      place,
-      clusterNameByKey(this.#options.model, place.connectionId, key),
+      location,
+      clusterNameByKey(this.#options.model, location.connectionId, key),
       port,
       first ?? null,
     );
@@ -277,7 +277,7 @@ export class IntentSession implements Disposable {
    */
   view(requests: KnownRequests | null = null): PlanView {
     const planned = this.#planned;
-    const [fault] = this.#read.findings;
+    const [documentError] = this.#parsed.findings;
     return toPlanView({
       fileName: this.#options.fileName,
       cluster: this.subjectName(),
@@ -286,7 +286,7 @@ export class IntentSession implements Disposable {
       status: this.status(),
       failure: this.#failure,
       blockers: this.blockers(),
-      fault: fault === undefined ? null : { line: this.lineAt(fault.range.start), message: fault.message },
+      documentError: documentError === undefined ? null : { line: this.lineAt(documentError.range.start), message: documentError.message },
       expiresAtMs: planned?.expiresAtMs ?? null,
       lineOf: (index) => {
         const offset = this.offsetOf(index);
@@ -303,16 +303,16 @@ export class IntentSession implements Disposable {
   }
 
   /** Locates the plan's guests in the current text. The result is cached per plan and text. */
-  #placesNow(): ReturnType<typeof placesOf> {
+  #currentLocations(): ReturnType<typeof locateGuests> {
     const planned = this.#planned;
     if (planned === null) return new Map();
-    if (this.#places?.planned !== planned || this.#places.read !== this.#read)
-      this.#places = {
+    if (this.#locations?.planned !== planned || this.#locations.parsed !== this.#parsed)
+      this.#locations = {
         planned,
-        read: this.#read,
-        places: placesOf(planned.document.guests, this.#read.source.value),
+        parsed: this.#parsed,
+        locations: locateGuests(planned.document.guests, this.#parsed.source.value),
       };
-    return this.#places.places;
+    return this.#locations.locations;
   }
 
   /**
@@ -320,37 +320,37 @@ export class IntentSession implements Disposable {
    * plan.
    */
   get #isRunning(): boolean {
-    return this.#planned?.use === 'sending' || (this.#follower !== null && !this.#follower.isOver);
+    return this.#planned?.usage === 'sending' || (this.#follower !== null && !this.#follower.isFinished);
   }
 
   #startFollowing(
-    place: RunPlace,
+    location: RunLocation,
     cluster: string,
     port: IntentPort,
     first: Awaited<ReturnType<IntentPort['apply']>> | null,
   ): RunFollower {
     this.#follower?.dispose();
     const follower = new RunFollower({
-      uuid: place.runUuid,
+      uuid: location.runUuid,
       cluster,
       port,
       clock: this.#options.clock,
-      clockOffsetMs: this.#options.model.clockOffsetMs(place.connectionId),
-      first,
+      clockOffsetMs: this.#options.model.clockOffsetMs(location.connectionId),
+      initialRun: first,
     });
-    this.#runPlace = place;
+    this.#runLocation = location;
     this.#follower = follower;
     follower.onDidChange(() => this.#changed.fire());
     this.#changed.fire();
     return follower;
   }
 
-  #takePlan(plan: PlanReply, document: IntentDocument, entry: ClusterEntry): void {
+  #storePlan(plan: PlanReply, document: IntentDocument, entry: ClusterEntry): void {
     const { clock, model } = this.#options;
     this.#follower?.dispose();
     this.#follower = null;
-    this.#runPlace = null;
-    this.#planned = takePlan(plan, document, entry, model, clock.now());
+    this.#runLocation = null;
+    this.#planned = storePlan(plan, document, entry, model, clock.now());
     const { expiresAtMs } = this.#planned;
     this.#expiry?.dispose();
     this.#expiry =
@@ -359,8 +359,8 @@ export class IntentSession implements Disposable {
         : clock.setTimeout(() => this.#changed.fire(), Math.max(0, expiresAtMs - clock.now()));
   }
 
-  #fleetChanged(): void {
-    if (this.#planned !== null) this.#planned = noteMoved(this.#planned, this.#options.model);
+  #onFleetChange(): void {
+    if (this.#planned !== null) this.#planned = detectStateChange(this.#planned, this.#options.model);
     const fingerprint = [this.candidates().map(({ id }) => id), this.blockers().map(({ short }) => short)].join(
       '\n',
     );
@@ -369,14 +369,14 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
   }
 
-  #faultText(): string {
-    const [fault] = this.#read.findings;
-    return fault === undefined
+  #documentErrorText(): string {
+    const [documentError] = this.#parsed.findings;
+    return documentError === undefined
       ? applyBlockerMessages.invalidDocument()
       : applyBlockerMessages.invalidDocumentAt({
           file: this.#options.fileName,
-          line: this.lineAt(fault.range.start),
-          error: fault.message,
+          line: this.lineAt(documentError.range.start),
+          error: documentError.message,
         });
   }
 }

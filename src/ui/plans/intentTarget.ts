@@ -1,8 +1,8 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import type { IntentFinding, ReadIntent } from '../documents/readIntent.ts';
+import type { IntentDiagnostic, ParsedIntent } from '../documents/readIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import { NotDone } from './notDone.ts';
+import { PlanError } from './notDone.ts';
 
 export interface IntentTargetOptions {
   readonly model: FleetModel;
@@ -25,32 +25,32 @@ export class IntentTarget {
   }
 
   /** Returns the clusters of all connections that have the document's cluster key. */
-  candidates(read: ReadIntent): readonly ClusterEntry[] {
-    const key = read.document?.cluster ?? read.cluster;
+  candidates(parsed: ParsedIntent): readonly ClusterEntry[] {
+    const key = parsed.document?.cluster ?? parsed.cluster;
     return this.#options.model.clusters().filter(({ record }) => record.key === key);
   }
 
   /** Returns the document's cluster; `null` if there is no match or the match is ambiguous. */
-  entry(read: ReadIntent): ClusterEntry | null {
-    const candidates = this.candidates(read);
+  entry(parsed: ParsedIntent): ClusterEntry | null {
+    const candidates = this.candidates(parsed);
     const chosen = candidates.find(({ connection }) => connection.id === this.#connectionId);
     return chosen ?? (candidates.length === 1 ? (candidates[0] ?? null) : null);
   }
 
   /** Returns the given cluster, or else the document's, with its server API. Throws if it is not connected. */
-  server(read: ReadIntent, clusterId?: string): { readonly entry: ClusterEntry; readonly port: IntentPort } {
-    const entry = clusterId === undefined ? this.entry(read) : this.#options.model.clusterEntry(clusterId);
+  server(parsed: ParsedIntent, clusterId?: string): { readonly entry: ClusterEntry; readonly port: IntentPort } {
+    const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
     const port = entry == null ? null : this.#options.portOf(entry.connection.id);
-    if (entry == null || port === null) throw new NotDone(this.unknownCluster(read).message);
+    if (entry == null || port === null) throw new PlanError(this.unknownCluster(parsed).message);
     return { entry, port };
   }
 
   /** Returns the diagnostic for a cluster key that matches no cluster or several. */
-  unknownCluster(read: ReadIntent): IntentFinding {
+  unknownCluster(parsed: ParsedIntent): IntentDiagnostic {
     const { model } = this.#options;
-    const key = read.cluster ?? '';
+    const key = parsed.cluster ?? '';
     const known = [...new Set(model.clusters().map(({ record }) => record.key))];
-    const candidates = this.candidates(read);
+    const candidates = this.candidates(parsed);
     const message =
       candidates.length > 1
         ? applyBlockerMessages.ambiguousCluster({ cluster: key })
@@ -62,7 +62,7 @@ export class IntentTarget {
       code: 'cluster_unknown',
       message,
       path: ['cluster'],
-      range: read.source.valueRange(['cluster']),
+      range: parsed.source.valueRange(['cluster']),
       origin: 'meaning',
     };
   }

@@ -6,9 +6,9 @@ import { applyBlockerMessages } from './applyBlockerMessages.ts';
 /** Detects changes to a plan's guests after the plan was created. */
 
 /** The states of a plan's guests by VMID; `null` for a guest that does not exist. */
-export type SeenGuests = ReadonlyMap<number, SeenGuest | null>;
+export type GuestStates = ReadonlyMap<number, GuestState | null>;
 
-interface SeenGuest {
+interface GuestState {
   readonly node: string | null;
   readonly name: string | null;
   readonly status: string | null;
@@ -16,13 +16,13 @@ interface SeenGuest {
 }
 
 /** Captures the current states of a plan's guests. */
-export function seenGuests(
+export function captureGuestStates(
   model: FleetModel,
   clusterId: string,
   verdicts: readonly PlanVerdict[],
-): SeenGuests {
+): GuestStates {
   return new Map(
-    verdicts.flatMap(({ vmid }): [number, SeenGuest | null][] => {
+    verdicts.flatMap(({ vmid }): [number, GuestState | null][] => {
       if (vmid === null) return [];
       const guest = model.guest(model.guestId(clusterId, vmid));
       return [
@@ -41,20 +41,20 @@ export function seenGuests(
  * Describes the first difference between two captures; `null` if there is none. The server runs stricter checks
  * before it applies a plan. This one only saves the user from confirming a plan that would be rejected.
  */
-export function movedSince(before: SeenGuests, now: SeenGuests): string | null {
-  for (const [vmid, was] of before) {
-    const is = now.get(vmid) ?? null;
-    if (was === null && is === null) continue;
-    if (was === null) return applyBlockerMessages.guestCreated({ vmid });
-    if (is === null) return applyBlockerMessages.guestDeleted({ vmid });
+export function describeStateChange(before: GuestStates, now: GuestStates): string | null {
+  for (const [vmid, previous] of before) {
+    const current = now.get(vmid) ?? null;
+    if (previous === null && current === null) continue;
+    if (previous === null) return applyBlockerMessages.guestCreated({ vmid });
+    if (current === null) return applyBlockerMessages.guestDeleted({ vmid });
     const fields = ['node', 'status', 'name', 'lock'] as const;
-    const changed = fields.find((field) => was[field] !== is[field]);
+    const changed = fields.find((field) => previous[field] !== current[field]);
     if (changed !== undefined)
       return applyBlockerMessages.guestChanged({
         vmid,
         field: changed,
-        before: formatValue(was[changed]),
-        after: formatValue(is[changed]),
+        before: formatValue(previous[changed]),
+        after: formatValue(current[changed]),
       });
   }
   return null;

@@ -1,7 +1,7 @@
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 
 /** Thrown when a plan cannot be created or applied. Its message can be shown to the user. */
-export class NotDone extends Error {}
+export class PlanError extends Error {}
 
 /** Returns the user-facing message of a caught value. */
 export function messageOf(error: unknown): string {

@@ -18,8 +18,8 @@ export function planContent(view: PlanView): PageContent {
         ? state
         : [...state, `, ${planPageMessages.expiresIn()} `, { untilMs: expiresAtMs }],
     buttons: [
-      ...press('planAgain', view.planAgain),
-      ...press('apply', view.apply).map((button) => ({ ...button, isMain: true })),
+      ...toButtons('planAgain', view.planAgain),
+      ...toButtons('apply', view.apply).map((button) => ({ ...button, isMain: true })),
     ],
     banners: header.banners,
     // The summary omits a run's progress, because screen readers would announce every update.
@@ -33,8 +33,8 @@ export function planContent(view: PlanView): PageContent {
   };
 }
 
-function press(name: string, button: PlanButton | null): ActionButton[] {
-  return button === null ? [] : [ownButton(name, button.label, button.off)];
+function toButtons(name: string, button: PlanButton | null): ActionButton[] {
+  return button === null ? [] : [ownButton(name, button.label, button.disabledReason)];
 }
 
 function runBlock({ title, state, done, total, end, cancel, report }: RunSection): PageBlock {
@@ -61,7 +61,7 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
               },
             ]),
           ]),
-      buttons(...press('cancelRest', cancel), {
+      buttons(...toButtons('cancelRest', cancel), {
         label: planPageMessages.copyReport(),
         action: { kind: 'copy', text: report },
       }),
@@ -108,13 +108,13 @@ function changeRow(row: PlanRow, isRun: boolean): ListRow {
       ],
       node,
       [message, ...notes.map((note) => ({ note }))],
-      openers(row),
+      rowLinks(row),
     ],
   };
 }
 
 /** Returns the links of a change: its diff, source line, request, task log and guest. */
-function openers({ index, label, diff, line, run }: PlanRow): Line {
+function rowLinks({ index, label, diff, line, run }: PlanRow): Line {
   const upid = run?.upid ?? null;
   const requestId = run?.requestId ?? null;
   const link = (name: string, title: string) => ({
@@ -137,5 +137,5 @@ function openers({ index, label, diff, line, run }: PlanRow): Line {
           },
           link('openGuest', planPageMessages.guestLink()),
         ]),
-  ].flatMap((part, at) => (at === 0 ? [part] : [' · ', part]));
+  ].flatMap((part, position) => (position === 0 ? [part] : [' · ', part]));
 }

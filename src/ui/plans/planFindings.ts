@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
-import type { IntentFinding } from '../documents/readIntent.ts';
+import type { IntentDiagnostic } from '../documents/readIntent.ts';
 import type { SourcePath, SourceTree } from '../documents/sourceTree.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
@@ -17,34 +17,34 @@ export interface PlannedGuests {
  * Maps each index of the plan to the guest's position in the current document, matched by VMID. Each entry also
  * reports whether the guest is unchanged since the plan was created.
  */
-export function placesOf(
+export function locateGuests(
   planned: readonly DocumentGuest[],
   current: unknown,
-): Map<number, { readonly index: number; readonly same: boolean }> {
+): Map<number, { readonly index: number; readonly isUnchanged: boolean }> {
   const guests = guestList(current);
   const byVmid = new Map<unknown, number>();
   for (const [index, guest] of guests.entries())
     if (typeof guest === 'object' && guest !== null && 'vmid' in guest && !byVmid.has(guest.vmid))
       byVmid.set(guest.vmid, index);
-  const places = new Map<number, { index: number; same: boolean }>();
+  const locations = new Map<number, { index: number; isUnchanged: boolean }>();
   for (const [plannedIndex, guest] of planned.entries()) {
     const index = byVmid.get(guest.vmid);
-    if (index !== undefined) places.set(plannedIndex, { index, same: sameData(guest, guests[index]) });
+    if (index !== undefined) locations.set(plannedIndex, { index, isUnchanged: isSameData(guest, guests[index]) });
   }
-  return places;
+  return locations;
 }
 
 /** Converts a plan's verdicts to diagnostics on their source lines. Guests edited since then get none. */
-export function planFindings({ plan, guests }: PlannedGuests, source: SourceTree): IntentFinding[] {
-  const places = placesOf(guests, source.value);
-  const findings: IntentFinding[] = [];
+export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceTree): IntentDiagnostic[] {
+  const locations = locateGuests(guests, source.value);
+  const findings: IntentDiagnostic[] = [];
   for (const verdict of plan.verdicts) {
-    const place = places.get(verdict.index);
-    if (place?.same !== true) continue;
-    for (const finding of reported(verdict)) {
+    const location = locations.get(verdict.index);
+    if (location?.isUnchanged !== true) continue;
+    for (const finding of findingsOf(verdict)) {
       const severity = severityOf(verdict, finding);
       if (severity === null) continue;
-      const path: SourcePath = ['guests', place.index, ...fieldPath(finding.field)];
+      const path: SourcePath = ['guests', location.index, ...fieldPath(finding.field)];
       findings.push({
         severity,
         code: plainText(finding.code, 60),
@@ -70,12 +70,12 @@ export function planFindings({ plan, guests }: PlannedGuests, source: SourceTree
   return findings;
 }
 
-function fixOf(field: string, text: string): NonNullable<IntentFinding['fix']> {
+function fixOf(field: string, text: string): NonNullable<IntentDiagnostic['fix']> {
   return { title: planPageMessages.quickFix({ field, value: text }), text };
 }
 
 /** Returns a verdict's findings, or the verdict itself as a finding if it has none. */
-function reported(verdict: PlanVerdict): PlanFinding[] {
+function findingsOf(verdict: PlanVerdict): PlanFinding[] {
   if (verdict.findings.length > 0) return verdict.findings;
   return [
     {
@@ -87,7 +87,7 @@ function reported(verdict: PlanVerdict): PlanFinding[] {
   ];
 }
 
-function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentFinding['severity'] | null {
+function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentDiagnostic['severity'] | null {
   switch (finding.verdict) {
     case 'blocked':
       return 'error';
@@ -116,7 +116,7 @@ function guestList(value: unknown): readonly unknown[] {
 }
 
 /** Compares two JSON values, ignoring the order of keys. */
-export function sameData(left: unknown, right: unknown): boolean {
+export function isSameData(left: unknown, right: unknown): boolean {
   return canonical(left) === canonical(right);
 }
 

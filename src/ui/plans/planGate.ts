@@ -3,7 +3,7 @@ import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
-import { changesOf, countsOf } from '../changes/planWords.ts';
+import { countChanges, countVerdicts } from '../changes/planWords.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanStatus } from './planStates.ts';
@@ -11,7 +11,7 @@ import type { PlanStatus } from './planStates.ts';
 /** Determines why a plan cannot be applied. */
 
 /** The conditions that decide whether a plan can be applied. */
-export interface GateFacts {
+export interface ApplyConditions {
   readonly plan: PlanReply | null;
   readonly status: PlanStatus;
   /** Whether the workspace is trusted. */
@@ -63,17 +63,17 @@ function createBlocker(code: ApplyBlockerCode, short: string, sentence: string):
 }
 
 /** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */
-export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
-  const { plan, status } = facts;
+export function applyBlockers(conditions: ApplyConditions): ApplyBlocker[] {
+  const { plan, status } = conditions;
   const candidates = [
-    facts.trusted
+    conditions.trusted
       ? null
       : createBlocker(
           'restrictedMode',
           applyBlockerMessages.restrictedMode(),
           applyBlockerMessages.restrictedModeText(),
         ),
-    facts.running
+    conditions.running
       ? createBlocker(
           'runInProgress',
           applyBlockerMessages.runInProgress(),
@@ -83,14 +83,14 @@ export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
     statusBlocker(status),
     ...(plan === null
       ? []
-      : [...verdictBlockers(plan), ...clusterBlockers(plan, facts), missingIdBlocker(plan)]),
+      : [...verdictBlockers(plan), ...clusterBlockers(plan, conditions), missingIdBlocker(plan)]),
   ].filter((candidate) => candidate !== null);
   const unique = candidates.filter(
     ({ code }, index) => candidates.findIndex((other) => other.code === code) === index,
   );
   if (unique.length > 0 || plan === null) return unique;
-  if (changesOf(countsOf(plan.verdicts)) === 0)
-    return [createBlocker('noChanges', applyBlockerMessages.noChanges(), nothingLeft(plan.verdicts))];
+  if (countChanges(countVerdicts(plan.verdicts)) === 0)
+    return [createBlocker('noChanges', applyBlockerMessages.noChanges(), nothingToApplyText(plan.verdicts))];
   return plan.permitted
     ? []
     : [
@@ -103,7 +103,7 @@ export function applyBlockers(facts: GateFacts): ApplyBlocker[] {
 }
 
 function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
-  const { blocked, unknown } = countsOf(plan.verdicts);
+  const { blocked, unknown } = countVerdicts(plan.verdicts);
   return [
     blocked === 0
       ? null
@@ -122,7 +122,7 @@ function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
   ];
 }
 
-function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: GateFacts): ApplyBlocker[] {
+function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: ApplyConditions): ApplyBlocker[] {
   const found = plan.blockers.map(serverBlocker);
   if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
     found.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
@@ -163,7 +163,7 @@ function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyB
 }
 
 /** Explains an empty plan. The cluster may still differ from the document while a restart or an approval is pending. */
-function nothingLeft(verdicts: PlanReply['verdicts']): string {
+function nothingToApplyText(verdicts: PlanReply['verdicts']): string {
   if (verdicts.some(({ findings }) => findings.some(({ code }) => code === 'waits_for_restart')))
     return applyBlockerMessages.pendingRestartText();
   return verdicts.some(({ op }) => op === 'delete')
@@ -211,7 +211,7 @@ function statusBlocker(status: PlanStatus): ApplyBlocker | null {
       return createBlocker(
         'clusterChanged',
         planPageMessages.clusterChanged(),
-        applyBlockerMessages.clusterChangedText({ change: status.what }),
+        applyBlockerMessages.clusterChangedText({ change: status.description }),
       );
     case 'expired':
       return createBlocker('expired', planPageMessages.expired(), applyBlockerMessages.expiredText());

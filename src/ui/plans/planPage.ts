@@ -11,7 +11,7 @@ import type { IntentPort } from '../changes/intentPort.ts';
 import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import type { IntentSession } from './intentSession.ts';
-import { NotDone } from './notDone.ts';
+import { PlanError } from './notDone.ts';
 import { planContent } from './planContent.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanView } from './planView.ts';
@@ -47,34 +47,34 @@ export interface RunAddress {
 }
 
 /** Returns the key that identifies the page of a run. The page of a plan uses its document's URI. */
-export function aboutRun({ connectionId, runUuid }: RunAddress): string {
+export function runPageKey({ connectionId, runUuid }: RunAddress): string {
   return `run:${connectionId}/${runUuid}`;
 }
 
 /** Opens the page for a run, or for a document's plan, which shows the run once the plan is applied. */
 export function openPlanPage(
   about: string,
-  surroundings: PageSurroundings,
+  services: PageSurroundings,
   sources: PlanSources,
   poller: RequestSource,
 ): ConsolePage | null {
   const [, connectionId, runUuid] = /^run:([a-z0-9-]+)\/(.+)$/s.exec(about) ?? [];
   if (connectionId !== undefined && runUuid !== undefined) {
-    const run = runAlone({ connectionId, runUuid }, surroundings, sources);
-    return new PlanPage(about, surroundings, run, poller);
+    const run = runSource({ connectionId, runUuid }, services, sources);
+    return new PlanPage(about, services, run, poller);
   }
   const document = sources.document(about);
   return document === null
     ? null
-    : new PlanPage(about, surroundings, planOf(about, surroundings, document), poller);
+    : new PlanPage(about, services, planSource(about, services, document), poller);
 }
 
 /** The data source of a page: a document's plan, or a run without a document. */
-interface Subject {
+interface PageSource {
   readonly onDidChange: Event<void>;
   view(requests: KnownRequests | null): PlanView;
   /** Returns the IDs of the connection and the cluster, if known. */
-  place(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
+  location(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
   run(): IntentRun | null;
   vmidOf(index: number): number | null;
   /** Handles the inputs that are specific to this source. */
@@ -84,8 +84,8 @@ interface Subject {
 
 class PlanPage implements ConsolePage {
   readonly about: string;
-  readonly #surroundings: PageSurroundings;
-  readonly #subject: Subject;
+  readonly #services: PageSurroundings;
+  readonly #source: PageSource;
   readonly #poller: RequestSource;
   readonly #owned = new DisposableStore();
   readonly #changed = this.#owned.add(new Emitter<void>());
@@ -94,15 +94,15 @@ class PlanPage implements ConsolePage {
   readonly #need: DataNeed;
   #isVisible = false;
 
-  constructor(about: string, surroundings: PageSurroundings, subject: Subject, poller: RequestSource) {
+  constructor(about: string, services: PageSurroundings, subject: PageSource, poller: RequestSource) {
     this.about = about;
-    this.#surroundings = surroundings;
-    this.#subject = subject;
+    this.#services = services;
+    this.#source = subject;
     this.#poller = poller;
     this.#need = this.#owned.add(new DataNeed(() => poller.watch()));
     this.#owned.add(
       subject.onDidChange(() => {
-        this.#attend();
+        this.#updateDataNeed();
         this.#changed.fire();
       }),
     );
@@ -114,37 +114,37 @@ class PlanPage implements ConsolePage {
   }
 
   build(): PageContent {
-    return planContent(this.#subject.view(this.#requests()));
+    return planContent(this.#source.view(this.#requests()));
   }
 
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
-    this.#attend();
+    this.#updateDataNeed();
   }
 
-  #attend(): void {
+  #updateDataNeed(): void {
     this.#need.set(this.#isVisible && this.#hasRequests());
   }
 
   #hasRequests(): boolean {
-    return this.#subject.run()?.results.some((item) => item.deletion_request_id !== null) === true;
+    return this.#source.run()?.results.some((item) => item.deletion_request_id !== null) === true;
   }
 
   #requests(): KnownRequests | null {
-    const { connectionId } = this.#subject.place();
+    const { connectionId } = this.#source.location();
     return connectionId === undefined ? null : (this.#poller.snapshot(connectionId) ?? null);
   }
 
   async handle(input: PageInput): Promise<void> {
-    const { run, model } = this.#surroundings;
+    const { run, model } = this.#services;
     const index = Number(input.value);
-    const { connectionId, clusterId } = this.#subject.place();
-    const applied = this.#subject.run();
-    const item = applied?.results.find((result) => result.index === index);
+    const { connectionId, clusterId } = this.#source.location();
+    const currentRun = this.#source.run();
+    const item = currentRun?.results.find((result) => result.index === index);
     const upid = item === undefined ? null : itemStatus(item, this.#requests()).upid;
     switch (input.name) {
       case 'openGuest': {
-        const vmid = this.#subject.vmidOf(index);
+        const vmid = this.#source.vmidOf(index);
         if (clusterId !== undefined && vmid !== null)
           await run('proxbox.guest.open', knownGuest(model, clusterId, vmid));
         return;
@@ -154,28 +154,28 @@ class PlanPage implements ConsolePage {
           await run('proxbox.deletion.open', { connectionId, requestId: item.deletion_request_id });
         return;
       case 'openTaskLog':
-        if (connectionId !== undefined && applied?.cluster != null && upid !== null)
+        if (connectionId !== undefined && currentRun?.cluster != null && upid !== null)
           await run('proxbox.intent.openTaskLog', {
             connectionId,
-            cluster: applied.cluster,
+            cluster: currentRun.cluster,
             upid,
           } satisfies TaskAddress);
         return;
       default:
-        await this.#subject.handle(input);
+        await this.#source.handle(input);
     }
   }
 
   dispose(): void {
     this.#owned.dispose();
-    this.#subject.dispose();
+    this.#source.dispose();
   }
 }
 
 function knownGuest(model: FleetModel, clusterId: string, vmid: number): string {
   const guestId = model.guestId(clusterId, vmid);
   if (model.guest(guestId) !== undefined) return guestId;
-  throw new NotDone(
+  throw new PlanError(
     planPageMessages.guestNotFound({
       vmid,
       cluster: model.cluster(clusterId)?.name ?? planPageMessages.thisCluster(),
@@ -183,13 +183,13 @@ function knownGuest(model: FleetModel, clusterId: string, vmid: number): string 
   );
 }
 
-function planOf(about: string, { run }: PageSurroundings, document: PlannedDocument): Subject {
+function planSource(about: string, { run }: PageSurroundings, document: PlannedDocument): PageSource {
   const { session } = document;
   return {
     onDidChange: session.onDidChange,
     view: (requests) => session.view(requests),
-    place: () => ({
-      connectionId: session.runPlace?.connectionId ?? session.subject()?.connection.id,
+    location: () => ({
+      connectionId: session.runLocation?.connectionId ?? session.subject()?.connection.id,
       clusterId: session.subject()?.id,
     }),
     run: () => session.follower?.run ?? null,
@@ -204,25 +204,25 @@ function planOf(about: string, { run }: PageSurroundings, document: PlannedDocum
   };
 }
 
-function runAlone(
+function runSource(
   { connectionId, runUuid }: RunAddress,
   { model, clock }: PageSurroundings,
   sources: PlanSources,
-): Subject {
+): PageSource {
   const changed = new Emitter<void>();
   const port = sources.port(connectionId);
   const clockOffsetMs = model.clockOffsetMs(connectionId);
   const follower =
     port === null
       ? null
-      : new RunFollower({ uuid: runUuid, cluster: '', port, clock, clockOffsetMs, first: null });
+      : new RunFollower({ uuid: runUuid, cluster: '', port, clock, clockOffsetMs, initialRun: null });
   follower?.onDidChange(() => changed.fire());
   const run = (): IntentRun | null => follower?.run ?? null;
   const clusterName = (): string | null => {
     const key = run()?.cluster;
     return key == null ? null : clusterNameByKey(model, connectionId, key);
   };
-  const trouble = planPageMessages.connectionDisabled();
+  const failure = planPageMessages.connectionDisabled();
   return {
     onDidChange: changed.event,
     view: (requests) =>
@@ -234,27 +234,27 @@ function runAlone(
         status: { kind: 'applied' },
         failure: null,
         blockers: [],
-        fault: null,
+        documentError: null,
         expiresAtMs: null,
         lineOf: () => null,
         run: follower?.snapshot() ?? {
           uuid: runUuid,
           run: null,
-          trouble,
-          cancelling: false,
+          failure,
+          canceling: false,
           cluster: '',
           clockOffsetMs,
         },
         requests,
       }),
-    place: () => ({
+    location: () => ({
       connectionId,
       clusterId: model.clustersOf(connectionId).find(({ record }) => record.key === run()?.cluster)?.id,
     }),
     run,
     vmidOf: (index) => run()?.results.find((item) => item.index === index)?.vmid ?? null,
     async handle({ name }) {
-      if (name === 'cancelRest') await follower?.cancelRest();
+      if (name === 'cancelRest') await follower?.cancelRemaining();
     },
     dispose() {
       follower?.dispose();

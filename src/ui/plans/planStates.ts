@@ -17,7 +17,7 @@ export type PlanStatus =
   | { readonly kind: 'ready' }
   | { readonly kind: 'expired'; readonly sinceMs: number }
   /** The cluster has changed since the plan was created. */
-  | { readonly kind: 'moved'; readonly what: string }
+  | { readonly kind: 'moved'; readonly description: string }
   | { readonly kind: 'documentChanged' }
   | { readonly kind: 'unreadable' }
   /** The plan was submitted, but the server has not accepted it yet. */
@@ -65,7 +65,7 @@ export function planState(status: PlanStatus): StateView {
         status.sinceMs,
       );
     case 'moved':
-      return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', status.what, planAgain);
+      return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', status.description, planAgain);
     case 'documentChanged':
       return stateView(
         planPageMessages.documentChanged,
@@ -121,7 +121,7 @@ export function verdictState(verdict: PlanVerdict['verdict']): StateView {
 }
 
 /** Returns the label and icon for the operation of a change. */
-export function opState(op: IntentOp | OperationName | 'unknown'): StateView {
+export function operationState(op: IntentOp | OperationName | 'unknown'): StateView {
   if (isOperationName(op)) {
     const { title, icon } = operationLabels[op];
     return stateView({ code: `operation.${op}`, params: {}, text: title }, 'calm', icon, `${title}.`);

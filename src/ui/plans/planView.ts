@@ -6,7 +6,7 @@ import type { PageStatus } from '../pages/consolePage.ts';
 /** A button with the reason why it is disabled, or `null` if it is enabled. */
 export interface PlanButton {
   readonly label: string;
-  readonly off: string | null;
+  readonly disabledReason: string | null;
 }
 
 /** One change of a plan, with its result once the plan is applied. */

@@ -16,11 +16,11 @@ export interface RunFollowerOptions {
   readonly clock: Clock;
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
-  readonly first: IntentRun | null;
+  readonly initialRun: IntentRun | null;
 }
 
 /** Delays between reconnection attempts. The last one repeats. */
-const retryPausesMs = [1_000, 3_000, 10_000];
+const retryDelaysMs = [1_000, 3_000, 10_000];
 
 /**
  * Follows a run until it finishes. If the stream fails, the follower keeps the last state, reports the error, and
@@ -30,26 +30,26 @@ export class RunFollower implements Disposable {
   readonly #options: RunFollowerOptions;
   readonly #changed = new Emitter<void>();
   #run: IntentRun | null;
-  #trouble: string | null = null;
-  #cancelling = false;
+  #failure: string | null = null;
+  #canceling = false;
   #following: Disposable | null = null;
   #retry: Disposable | null = null;
-  #tries = 0;
+  #attempts = 0;
   #disposed = false;
 
   readonly onDidChange: Event<void> = this.#changed.event;
 
   constructor(options: RunFollowerOptions) {
     this.#options = options;
-    this.#run = options.first;
-    if (options.first?.state !== 'done') this.#follow();
+    this.#run = options.initialRun;
+    if (options.initialRun?.state !== 'done') this.#follow();
   }
 
   get uuid(): string {
     return this.#options.uuid;
   }
 
-  get isOver(): boolean {
+  get isFinished(): boolean {
     return this.#run?.state === 'done';
   }
 
@@ -62,8 +62,8 @@ export class RunFollower implements Disposable {
     return {
       uuid,
       run: this.#run,
-      trouble: this.#trouble,
-      cancelling: this.#cancelling && !this.isOver,
+      failure: this.#failure,
+      canceling: this.#canceling && !this.isFinished,
       cluster,
       clockOffsetMs,
     };
@@ -71,10 +71,10 @@ export class RunFollower implements Disposable {
 
   /** Resolves with the finished run, or with its last known state if the follower is disposed first. */
   ended(): Promise<IntentRun | null> {
-    if (this.isOver || this.#disposed) return Promise.resolve(this.#run);
+    if (this.isFinished || this.#disposed) return Promise.resolve(this.#run);
     return new Promise((resolve) => {
       const subscription = this.onDidChange(() => {
-        if (!this.isOver && !this.#disposed) return;
+        if (!this.isFinished && !this.#disposed) return;
         subscription.dispose();
         resolve(this.#run);
       });
@@ -82,14 +82,14 @@ export class RunFollower implements Disposable {
   }
 
   /** Cancels the items that have not started. Running items continue, and nothing is undone. */
-  async cancelRest(): Promise<void> {
-    if (this.isOver || this.#cancelling) return;
-    this.#cancelling = true;
+  async cancelRemaining(): Promise<void> {
+    if (this.isFinished || this.#canceling) return;
+    this.#canceling = true;
     this.#changed.fire();
     try {
-      this.#take(await this.#options.port.cancelRun(this.uuid));
+      this.#setRun(await this.#options.port.cancelRun(this.uuid));
     } catch (error) {
-      this.#cancelling = false;
+      this.#canceling = false;
       this.#changed.fire();
       throw error;
     }
@@ -104,43 +104,43 @@ export class RunFollower implements Disposable {
   }
 
   #follow(): void {
-    if (this.#disposed || this.isOver) return;
+    if (this.#disposed || this.isFinished) return;
     const { port, uuid, clock } = this.#options;
     this.#following?.dispose();
     this.#following = port.followRun(uuid, {
-      onRun: (run) => this.#take(run),
-      onItem: (item) => this.#takeItem(item),
-      onEnd: (trouble) => {
-        if (this.#disposed || this.isOver) return;
-        this.#trouble = trouble ?? planPageMessages.streamClosed();
+      onRun: (run) => this.#setRun(run),
+      onItem: (item) => this.#setItem(item),
+      onEnd: (failure) => {
+        if (this.#disposed || this.isFinished) return;
+        this.#failure = failure ?? planPageMessages.streamClosed();
         this.#changed.fire();
-        const pauseMs = retryPausesMs[Math.min(this.#tries, retryPausesMs.length - 1)] ?? 10_000;
-        this.#tries += 1;
-        this.#retry = clock.setTimeout(() => this.#follow(), pauseMs);
+        const delayMs = retryDelaysMs[Math.min(this.#attempts, retryDelaysMs.length - 1)] ?? 10_000;
+        this.#attempts += 1;
+        this.#retry = clock.setTimeout(() => this.#follow(), delayMs);
       },
     });
   }
 
-  #take(run: IntentRun): void {
-    if (this.#disposed || (this.isOver && run.state !== 'done')) return;
+  #setRun(run: IntentRun): void {
+    if (this.#disposed || (this.isFinished && run.state !== 'done')) return;
     this.#run = run;
-    this.#settle();
+    this.#onUpdate();
   }
 
-  #takeItem(item: RunItem): void {
+  #setItem(item: RunItem): void {
     if (this.#disposed || this.#run === null) return;
     const known = this.#run.results.some(({ index }) => index === item.index);
     const results = known
       ? this.#run.results.map((old) => (old.index === item.index ? item : old))
       : [...this.#run.results, item];
     this.#run = { ...this.#run, results };
-    this.#settle();
+    this.#onUpdate();
   }
 
-  #settle(): void {
-    this.#trouble = null;
-    this.#tries = 0;
-    if (this.isOver) {
+  #onUpdate(): void {
+    this.#failure = null;
+    this.#attempts = 0;
+    if (this.isFinished) {
       this.#following?.dispose();
       this.#following = null;
       this.#retry?.dispose();

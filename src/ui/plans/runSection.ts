@@ -7,9 +7,9 @@ import { lastKnownState, notReportedState, stateText, withLabel } from '../../do
 import { itemStatus, type KnownRequests } from '../changes/itemStanding.ts';
 import { changeLabel, shortId } from '../changes/planWords.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import { isItemEnded, isItemGood, runItemState, runState } from '../changes/runStates.ts';
+import { isItemEnded, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import { opState, verdictState } from './planStates.ts';
+import { operationState, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 
 /** Builds the run section of the plan page, the summary of a run's result, and its Markdown report. */
@@ -20,9 +20,9 @@ export interface RunSnapshot {
   /** `null` until the server reports the run. */
   readonly run: IntentRun | null;
   /** Why live updates are interrupted, if they are. The run is then stale. */
-  readonly trouble: string | null;
+  readonly failure: string | null;
   /** Whether the user has canceled the remaining items and the run has not finished yet. */
-  readonly cancelling: boolean;
+  readonly canceling: boolean;
   /** The display name of the cluster. */
   readonly cluster: string;
   /** Add this to a server time to get the local time. */
@@ -39,27 +39,27 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
   const short = shortId(snapshot.uuid) ?? '';
   const items = run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
-  const over = run?.state === 'done';
-  const begunMs = consoleMs(snapshot, run?.created_at ?? null);
+  const isDone = run?.state === 'done';
+  const startedMs = toLocalMs(snapshot, run?.created_at ?? null);
   const title = [
     planPageMessages.runId({ id: short }),
     run?.actor == null ? null : planPageMessages.startedBy({ user: plainText(run.actor, 60) }),
-    begunMs === null ? null : clockTextWithSeconds(begunMs),
+    startedMs === null ? null : clockTextWithSeconds(startedMs),
   ]
     .filter((part) => part !== null)
     .join(' · ');
   return {
     name: short,
     title,
-    state: sectionState(snapshot, begunMs),
+    state: sectionState(snapshot, startedMs),
     done: ended,
     total: items.length,
-    end: over && run !== null ? runSentence(run) : null,
-    cancel: over
+    end: isDone && run !== null ? runResultText(run) : null,
+    cancel: isDone
       ? null
       : {
           label: planPageMessages.cancelRemaining(),
-          off: snapshot.cancelling
+          disabledReason: snapshot.canceling
             ? planPageMessages.canceling()
             : items.some(({ status }) => status === 'queued') || run === null
               ? null
@@ -70,23 +70,23 @@ export function runSection(snapshot: RunSnapshot, known: KnownRequests | null): 
 }
 
 /** Summarizes the result of a run, including the first failure and the first warning. */
-export function runSentence(run: IntentRun): string {
-  const filed = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
-  const bad = run.results.find(
-    (item) => isItemEnded(item) && !isItemGood(item) && item.status !== 'cancelled',
+export function runResultText(run: IntentRun): string {
+  const requested = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
+  const failed = run.results.find(
+    (item) => isItemEnded(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   const warned = run.results.find(({ outcome }) => outcome === 'done_with_warnings');
   const waiting = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
-  const open = run.results.filter((item) => item.status === 'outcome_unknown' && item !== bad).length;
+  const open = run.results.filter((item) => item.status === 'outcome_unknown' && item !== failed).length;
   const cancelled = run.results.filter(({ status }) => status === 'cancelled').length;
   return [
     overallResultText(run),
-    bad === undefined ? null : itemResultText(bad),
+    failed === undefined ? null : itemResultText(failed),
     warned === undefined ? null : itemResultText(warned),
     waiting === 0 ? null : planPageMessages.pendingRestart({ count: waiting }),
     open === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: open }),
     cancelled === 0 ? null : runStateMessages.stepsCanceled({ count: cancelled }),
-    filed === 0 ? null : planPageMessages.deletionsRequested({ count: filed }),
+    requested === 0 ? null : planPageMessages.deletionsRequested({ count: requested }),
   ]
     .filter((part) => part !== null)
     .join(' ');
@@ -94,7 +94,7 @@ export function runSentence(run: IntentRun): string {
 
 function overallResultText({ overall, results }: IntentRun): string {
   const total = results.length;
-  const succeeded = results.filter(isItemGood).length;
+  const succeeded = results.filter(isItemSuccessful).length;
   switch (overall) {
     case 'succeeded':
       return planPageMessages.resultApplied({ succeeded, total });
@@ -112,10 +112,10 @@ function overallResultText({ overall, results }: IntentRun): string {
 }
 
 /** Returns the result of an item for its row. */
-export function rowRun(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
-  const { state, message, upid } = itemStatus(item, known, consoleMs(snapshot, item.started_at));
+export function itemResult(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRowRun {
+  const { state, message, upid } = itemStatus(item, known, toLocalMs(snapshot, item.started_at));
   return {
-    state: snapshot.trouble !== null && !isItemEnded(item) ? lastKnownState(state) : timed(state, item),
+    state: snapshot.failure !== null && !isItemEnded(item) ? lastKnownState(state) : withDuration(state, item),
     message: message === null ? '' : plainText(message),
     ratio: item.status === 'running' ? item.progress : null,
     upid,
@@ -124,30 +124,30 @@ export function rowRun(item: RunItem, snapshot: RunSnapshot, known: KnownRequest
 }
 
 /** Builds the row for an item of a run whose plan is not available. */
-export function rowOfItem(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRow {
+export function itemRow(item: RunItem, snapshot: RunSnapshot, known: KnownRequests | null): PlanRow {
   return {
     index: item.index,
     label: changeLabel(item),
-    op: opState(item.op),
+    op: operationState(item.op),
     verdict: verdictState('permitted'),
     node: item.node === null ? '' : plainText(item.node, 60),
     summary: '',
     notes: [],
     line: null,
     diff: false,
-    run: rowRun(item, snapshot, known),
+    run: itemResult(item, snapshot, known),
   };
 }
 
-function sectionState(snapshot: RunSnapshot, begunMs: number | null): StateView {
+function sectionState(snapshot: RunSnapshot, startedMs: number | null): StateView {
   const { run } = snapshot;
-  if (run === null) return notReportedState(snapshot.trouble ?? planPageMessages.runNotReported());
-  const state = runState(run, begunMs);
-  return snapshot.trouble !== null && run.state !== 'done' ? lastKnownState(state) : state;
+  if (run === null) return notReportedState(snapshot.failure ?? planPageMessages.runNotReported());
+  const state = runState(run, startedMs);
+  return snapshot.failure !== null && run.state !== 'done' ? lastKnownState(state) : state;
 }
 
 /** Adds the duration to the label of a successful item. */
-function timed(state: StateView, item: RunItem): StateView {
+function withDuration(state: StateView, item: RunItem): StateView {
   if (item.status !== 'succeeded' || item.started_at === null || item.ended_at === null) return state;
   const duration = formatDuration((item.ended_at - item.started_at) * 1000);
   return withLabel(state, planPageMessages.completedIn({ state: state.label, duration }));
@@ -164,7 +164,7 @@ function withPeriod(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
-function consoleMs({ clockOffsetMs }: RunSnapshot, serverS: number | null): number | null {
+function toLocalMs({ clockOffsetMs }: RunSnapshot, serverS: number | null): number | null {
   return serverS === null ? null : serverS * 1000 + clockOffsetMs;
 }
 
@@ -186,13 +186,13 @@ function runReport(snapshot: RunSnapshot, known: KnownRequests | null): string {
   const lines = [
     planPageMessages.reportHeader({ id: snapshot.uuid, cluster: plainText(snapshot.cluster, 60), user, time }),
     '',
-    run.state === 'done' ? runSentence(run) : stateText(runState(run), 0),
+    run.state === 'done' ? runResultText(run) : stateText(runState(run), 0),
     '',
     `| ${columns.join(' | ')} |`,
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
       const { state, message, upid } = itemStatus(item, known);
-      const cells = [changeLabel(item), opState(item.op).label, state.label, message ?? '', upid ?? ''];
+      const cells = [changeLabel(item), operationState(item.op).label, state.label, message ?? '', upid ?? ''];
       return `| ${cells.map(cell).join(' | ')} |`;
     }),
   ];

@@ -1,36 +1,36 @@
 import type { IntentRun } from '../../contract/intent/run.ts';
 import { type ApplyRequest, type IntentPort, IntentRejectedError } from '../changes/intentPort.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import { messageOf, NotDone } from './notDone.ts';
+import { messageOf, PlanError } from './notDone.ts';
 
 /**
  * The result of submitting a plan. If the server cannot be reached to find out, the run counts as started, with an
  * unknown state.
  */
-export type Sent =
-  | { readonly kind: 'begun'; readonly first: IntentRun | null }
+export type SubmitResult =
+  | { readonly kind: 'begun'; readonly initialRun: IntentRun | null }
   | { readonly kind: 'refused'; readonly error: IntentRejectedError }
-  | { readonly kind: 'notBegun'; readonly error: NotDone };
+  | { readonly kind: 'notBegun'; readonly error: PlanError };
 
 /**
  * Submits a plan. If the connection is lost, the run is looked up by its ID, so that it is neither lost nor started
  * twice.
  */
-export async function submitApply(port: IntentPort, cluster: string, request: ApplyRequest): Promise<Sent> {
+export async function submitApply(port: IntentPort, cluster: string, request: ApplyRequest): Promise<SubmitResult> {
   try {
-    return { kind: 'begun', first: await port.apply(cluster, request) };
+    return { kind: 'begun', initialRun: await port.apply(cluster, request) };
   } catch (error) {
     if (error instanceof IntentRejectedError) return { kind: 'refused', error };
-    if (!(await isUnknownThere(port, request.runUuid))) return { kind: 'begun', first: null };
+    if (!(await isUnknownToServer(port, request.runUuid))) return { kind: 'begun', initialRun: null };
     return {
       kind: 'notBegun',
-      error: new NotDone(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),
+      error: new PlanError(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),
     };
   }
 }
 
 /** Whether the server confirms that it does not know the run. A failed request confirms nothing. */
-async function isUnknownThere(port: IntentPort, runUuid: string): Promise<boolean> {
+async function isUnknownToServer(port: IntentPort, runUuid: string): Promise<boolean> {
   try {
     return (await port.run(runUuid)) === null;
   } catch {

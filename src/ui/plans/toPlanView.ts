@@ -6,9 +6,9 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import type { KnownRequests } from '../changes/itemStanding.ts';
 import {
   changeLabel,
-  changesOf,
+  countChanges,
   changeText,
-  countsOf,
+  countVerdicts,
   countsText,
   haChanges,
   haText,
@@ -18,14 +18,14 @@ import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import type { ApplyBlockerCode, ApplyBlocker } from './planGate.ts';
 import { planPageMessages } from './planPageMessages.ts';
-import { opState, type PlanStatus, planState, verdictState } from './planStates.ts';
+import { operationState, type PlanStatus, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
-import { type RunSnapshot, rowOfItem, rowRun, runSection } from './runSection.ts';
+import { type RunSnapshot, itemRow, itemResult, runSection } from './runSection.ts';
 
 /** Builds the view model of a plan and its run. */
 
 /** The inputs for the view model. */
-export interface PlanFacts {
+export interface PlanViewInput {
   /** The document's file name; `null` for a run without a document. */
   readonly fileName: string | null;
   /** The display name of the cluster, if known. */
@@ -38,7 +38,7 @@ export interface PlanFacts {
   readonly failure: string | null;
   readonly blockers: readonly ApplyBlocker[];
   /** The first error in the document, if any. */
-  readonly fault: { readonly line: number; readonly message: string } | null;
+  readonly documentError: { readonly line: number; readonly message: string } | null;
   /** Local time at which the plan expires. */
   readonly expiresAtMs: number | null;
   /** Returns the one-based line number for an index of the plan. */
@@ -49,12 +49,12 @@ export interface PlanFacts {
 }
 
 /** Returns the view model of the run if there is one, and of the plan otherwise. */
-export function toPlanView(input: PlanFacts): PlanView {
+export function toPlanView(input: PlanViewInput): PlanView {
   const { plan, run, fileName, status } = input;
-  const counts = countsOf(plan?.verdicts ?? []);
+  const counts = countVerdicts(plan?.verdicts ?? []);
   const name = fileName === null ? null : plainText(fileName, 100);
   const target = input.cluster === null ? planPageMessages.noCluster() : plainText(input.cluster, 60);
-  const isRunOver = run?.run?.state === 'done';
+  const isRunFinished = run?.run?.state === 'done';
   return {
     header: {
       title: run === null ? planPageMessages.planTitle() : planPageMessages.runTitle(),
@@ -65,26 +65,26 @@ export function toPlanView(input: PlanFacts): PlanView {
     counts: plan === null ? '' : countsText(counts),
     facts: plan === null ? '' : planFacts(plan),
     expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
-    planAgain: name === null ? null : planButton(input, run !== null && !isRunOver),
-    apply: name === null || plan === null || run !== null ? null : applyButton(input, changesOf(counts)),
+    planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
+    apply: name === null || plan === null || run !== null ? null : applyButton(input, countChanges(counts)),
     groups: run === null ? planGroups(input) : runGroups(input, run),
     empty: emptyText(input),
     run: run === null ? null : runSection(run, input.requests),
   };
 }
 
-function planButton({ status, plan }: PlanFacts, runGoesOn: boolean): PlanButton {
+function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanButton {
   const label = plan === null ? planPageMessages.planButton() : planPageMessages.planAgainButton();
   if (status.kind === 'planning' || status.kind === 'sending')
-    return { label, off: planState(status).label };
-  if (status.kind === 'unreadable') return { label, off: applyBlockerMessages.documentErrors() };
-  return { label, off: runGoesOn ? applyBlockerMessages.runInProgress() : null };
+    return { label, disabledReason: planState(status).label };
+  if (status.kind === 'unreadable') return { label, disabledReason: applyBlockerMessages.documentErrors() };
+  return { label, disabledReason: isRunning ? applyBlockerMessages.runInProgress() : null };
 }
 
-function applyButton({ blockers }: PlanFacts, changes: number): PlanButton {
+function applyButton({ blockers }: PlanViewInput, changes: number): PlanButton {
   return {
     label: changeTextMessages.applyButton({ count: changes }),
-    off: blockers[0]?.short ?? null,
+    disabledReason: blockers[0]?.short ?? null,
   };
 }
 
@@ -119,7 +119,7 @@ const groupTitles = {
   noChange: runStateMessages.noChange,
 } as const;
 
-function planGroups(input: PlanFacts): PlanGroup[] {
+function planGroups(input: PlanViewInput): PlanGroup[] {
   const verdicts = input.plan?.verdicts ?? [];
   return groupOrder.flatMap((id): PlanGroup[] => {
     const rows = verdicts
@@ -139,20 +139,20 @@ function groupOf(verdict: PlanVerdict): (typeof groupOrder)[number] {
 }
 
 /** The rows of a run keep the plan's order, so that they do not move while the run progresses. */
-function runGroups(input: PlanFacts, run: RunSnapshot): PlanGroup[] {
+function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
   const items = run.run?.results ?? [];
   const byIndex = new Map(items.map((item) => [item.index, item]));
   const verdicts = input.plan?.verdicts ?? [];
   const rows =
     verdicts.length === 0
-      ? items.map((item) => rowOfItem(item, run, input.requests))
+      ? items.map((item) => itemRow(item, run, input.requests))
       : [...verdicts]
           .sort((a, b) => a.index - b.index)
           .map((verdict) => {
             const item = byIndex.get(verdict.index);
             return {
               ...planRow(verdict, input),
-              run: item === undefined ? null : rowRun(item, run, input.requests),
+              run: item === undefined ? null : itemResult(item, run, input.requests),
             };
           });
   return rows.length === 0
@@ -160,7 +160,7 @@ function runGroups(input: PlanFacts, run: RunSnapshot): PlanGroup[] {
     : [{ id: 'run', title: planPageMessages.changeCount({ count: rows.length }), folded: false, rows }];
 }
 
-function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
+function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
   const isWarnedUpdate =
     verdict.verdict === 'warning' && verdict.op === 'update' && verdict.changes.length > 0;
   const notes = [
@@ -175,7 +175,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
   return {
     index: verdict.index,
     label: changeLabel(verdict),
-    op: opState(verdict.op),
+    op: operationState(verdict.op),
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict),
@@ -200,11 +200,11 @@ function changesText({ changes }: PlanVerdict): string {
   return `${changes.slice(0, 4).map(changeText).join(', ')}${more}`;
 }
 
-function emptyText({ plan, status, run, fault }: PlanFacts): string | null {
+function emptyText({ plan, status, run, documentError }: PlanViewInput): string | null {
   if (run !== null) return run.run === null ? planPageMessages.runChangesNotReported() : null;
   if (plan !== null) return plan.verdicts.length === 0 ? planPageMessages.documentHasNoChanges() : null;
   if (status.kind === 'planning') return planPageMessages.checkingChanges();
-  if (fault !== null) return planPageMessages.documentHasError();
+  if (documentError !== null) return planPageMessages.documentHasError();
   return planPageMessages.noPlanYet();
 }
 
@@ -238,7 +238,7 @@ const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
 };
 
 /** Returns the button that helps to resolve a blocker, if there is one. */
-function helpAgainst(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
+function remedyButtons(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
   if (code === 'restrictedMode')
     return [{ label: planPageMessages.manageTrust(), action: { kind: 'manageTrust' } }];
   if (code === 'stale') return [{ label: planPageMessages.refresh(), action: { kind: 'refresh' } }];
@@ -250,7 +250,7 @@ function helpAgainst(code: ApplyBlockerCode, clusterId: string | null): ActionBu
     : [];
 }
 
-function banners(input: PlanFacts): Banner[] {
+function banners(input: PlanViewInput): Banner[] {
   const { run } = input;
   const list: Banner[] = [];
   const add = (
@@ -263,8 +263,8 @@ function banners(input: PlanFacts): Banner[] {
   ): void => {
     list.push({ id, tone, icon, what, why, next: null, buttons, sinceMs: null });
   };
-  if (run !== null && run.trouble !== null && run.run?.state !== 'done')
-    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.trouble);
+  if (run !== null && run.failure !== null && run.run?.state !== 'done')
+    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);
   if (input.failure !== null)
     add(
       'plan/failure',
@@ -277,8 +277,8 @@ function banners(input: PlanFacts): Banner[] {
   for (const { code, short, sentence } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
     const why =
-      code === 'documentErrors' && input.fault !== null
-        ? `${planPageMessages.errorAtLine({ line: input.fault.line, error: input.fault.message })} ${sentence}`
+      code === 'documentErrors' && input.documentError !== null
+        ? `${planPageMessages.errorAtLine({ line: input.documentError.line, error: input.documentError.message })} ${sentence}`
         : sentence;
     add(
       `plan/${code}`,
@@ -288,7 +288,7 @@ function banners(input: PlanFacts): Banner[] {
         ? planPageMessages.enableWritesToApply()
         : planPageMessages.cannotApply({ reason: short }),
       why,
-      helpAgainst(code, input.clusterId),
+      remedyButtons(code, input.clusterId),
     );
   }
   return list;

@@ -289,7 +289,7 @@ const offRank = 10;
 function asOff(found: SearchHit, why: OperationRejection | null): SearchHit {
   if (why === null) return found;
   const isOff = why.remedy === null;
-  return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.sentence) };
+  return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.text) };
 }
 
 /** Returns 0 for an exact match, 1 for a prefix match, 2 for a problem and 3 otherwise. */

@@ -12,7 +12,7 @@ import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { taskState, taskName } from '../guest/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { momentText } from '../timeline/timeText.ts';
+import { formatTimestamp } from '../timeline/timeText.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
 
 /** The failed tasks that one server returned, or its error. */
@@ -85,7 +85,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
     tone: state.tone,
     groups: { task: taskName(task.type), node, cluster },
     cells: {
-      time: { text: momentText(startMs, nowMs), sort: startMs },
+      time: { text: formatTimestamp(startMs, nowMs), sort: startMs },
       task: { text: what },
       result: stateCell(state),
       node: { text: node },

@@ -7,19 +7,19 @@ export function requestedStops(events: readonly FeedEvent[], nowMs: number): (st
   const tasks = new Map<string, StoppingTask[]>();
   const keyOf = ({ connectionId, event }: FeedEvent, vmid: number | null): string =>
     `${connectionId}.${event.cluster}.${vmid}`;
-  for (const fed of events) {
-    if (fed.event.kind !== 'task') continue;
-    const key = keyOf(fed, fed.event.vmid);
+  for (const item of events) {
+    if (item.event.kind !== 'task') continue;
+    const key = keyOf(item, item.event.vmid);
     const list = tasks.get(key) ?? [];
     tasks.set(key, list);
-    list.push(toTask(fed.event));
+    list.push(toTask(item.event));
   }
   return (stop) => {
     const { vmid, node, atMs, afterMs } = stop.event;
     if (vmid === null) return true;
-    const own = tasks.get(keyOf(stop, vmid)) ?? [];
-    const ofNodes = tasks.get(keyOf(stop, null)) ?? [];
-    return [...own, ...ofNodes].some((task) => explainsStop(task, { vmid, node, atMs, afterMs }, nowMs));
+    const guestTasks = tasks.get(keyOf(stop, vmid)) ?? [];
+    const nodeTasks = tasks.get(keyOf(stop, null)) ?? [];
+    return [...guestTasks, ...nodeTasks].some((task) => explainsStop(task, { vmid, node, atMs, afterMs }, nowMs));
   };
 }
 

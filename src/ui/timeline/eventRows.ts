@@ -10,7 +10,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
-import { momentText } from './timeText.ts';
+import { formatTimestamp } from './timeText.ts';
 
 /** Formats timeline events as table rows. */
 
@@ -37,11 +37,11 @@ export interface RowContext {
   readonly nameOf: (vmid: number) => string | null;
   readonly open: PageAction | null;
   /** The record that the row's context menu acts on; `null` if it no longer exists. */
-  readonly about: string | null;
+  readonly recordId: string | null;
   /** The tags of the hidden and disabled items in that menu. */
-  readonly unfit: string;
+  readonly menuTags: string;
   /** Whether a running guest stopped without a Proxmox task requesting it. */
-  readonly isUnasked: boolean;
+  readonly isUnexpected: boolean;
   /** The ID of the parent row. */
   readonly partOf: string | null;
 }
@@ -111,16 +111,16 @@ export function changeText(event: FleetEvent): string {
 }
 
 /** If an event may have occurred more than this long before it was detected, its row says so. */
-const sharpMs = 60_000;
+const maxTimeUncertaintyMs = 60_000;
 
 function detailText(event: FleetEvent, nowMs: number): string {
   const parts = [
     event.kind === 'task' || event.detail === 'began' ? null : event.detail,
     event.kind === 'task' && event.node !== null ? timelinePageMessages.onNode({ node: event.node }) : null,
     event.user === null ? null : timelinePageMessages.byUser({ user: event.user }),
-    event.endMs === null ? null : timelinePageMessages.endedAt({ time: momentText(event.endMs, nowMs) }),
-    event.kind !== 'reading' && event.afterMs !== null && event.atMs - event.afterMs > sharpMs
-      ? timelinePageMessages.notBefore({ time: momentText(event.afterMs, nowMs) })
+    event.endMs === null ? null : timelinePageMessages.endedAt({ time: formatTimestamp(event.endMs, nowMs) }),
+    event.kind !== 'reading' && event.afterMs !== null && event.atMs - event.afterMs > maxTimeUncertaintyMs
+      ? timelinePageMessages.notBefore({ time: formatTimestamp(event.afterMs, nowMs) })
       : null,
   ];
   return plainText(parts.filter((part) => part !== null && part !== '').join(' · '), 200);
@@ -130,39 +130,39 @@ function detailText(event: FleetEvent, nowMs: number): string {
 export function eventRow(event: FleetEvent, context: RowContext): TableRow {
   const state = stateAfter(event);
   return summaryRow(event, context, {
-    state: context.isUnasked ? unasked(state) : state,
+    state: context.isUnexpected ? asUnexpected(state) : state,
     change: changeText(event),
     details: detailText(event, context.nowMs),
   });
 }
 
 /** Marks a guest's state as a warning because the guest stopped unexpectedly. */
-function unasked(state: StateView): StateView {
+function asUnexpected(state: StateView): StateView {
   return { ...state, tone: 'warn', explanation: timelinePageMessages.unexpectedStop() };
 }
 
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function summaryRow(
   event: FleetEvent,
-  { id, about, unfit, open, partOf, nameOf, nowMs, clusterName }: RowContext,
+  { id, recordId, menuTags, open, partOf, nameOf, nowMs, clusterName }: RowContext,
   {
     state,
     change,
     details,
   }: { readonly state: StateView; readonly change: string; readonly details: string },
 ): TableRow {
-  const what = subjectText(event, nameOf);
+  const subject = subjectText(event, nameOf);
   const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindLabels[event.kind];
   return {
     id,
-    about,
-    unfit,
+    about: recordId,
+    unfit: menuTags,
     ...(partOf === null ? {} : { partOf }),
     tone: state.tone,
-    groups: { day: dayText(event.atMs), kind, subject: what, cluster: clusterName },
+    groups: { day: dayText(event.atMs), kind, subject, cluster: clusterName },
     cells: {
-      time: { text: momentText(event.atMs, nowMs), sort: event.atMs },
-      what: { text: what },
+      time: { text: formatTimestamp(event.atMs, nowMs), sort: event.atMs },
+      what: { text: subject },
       change: { text: change, icon: state.icon, tone: state.tone, hint: state.explanation },
       kind: { text: kind },
       cluster: { text: clusterName },
@@ -170,6 +170,6 @@ export function summaryRow(
     },
     ...(open === null ? {} : { open }),
     problem: isProblemTone(state.tone),
-    haystack: [what, change, kind, clusterName, details].join(' ').toLowerCase(),
+    haystack: [subject, change, kind, clusterName, details].join(' ').toLowerCase(),
   };
 }

@@ -8,9 +8,9 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { requestedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
-import { toStories } from './stories.ts';
+import { groupEvents } from './stories.ts';
 import { groupRows } from './storyRows.ts';
-import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
+import { selectedClusters, type TimelineFilter } from './timelineChoice.ts';
 import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
@@ -26,94 +26,94 @@ const columns: readonly Column[] = [
 const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), priority: 2 };
 
 /** The inputs from which the timeline page is built. */
-export interface TimelineFacts {
+export interface TimelineInput {
   readonly model: FleetModel;
-  readonly choice: TimelineChoice;
+  readonly filter: TimelineFilter;
   readonly snapshot: FeedSnapshot;
   readonly nowMs: number;
 }
 
 /** Returns the table of the loaded events that match the filter. */
-export function eventTable({ model, choice, snapshot, nowMs }: TimelineFacts): TableModel {
-  const entries = chosenClusters(model, choice);
-  const isAlone = choice.cluster !== allClusters;
+export function eventTable({ model, filter, snapshot, nowMs }: TimelineInput): TableModel {
+  const entries = selectedClusters(model, filter);
+  const isSingleCluster = filter.cluster !== allClusters;
   const byKey = new Map(
     entries.map((entry) => [`${entry.connection.id}.${entry.record.key}`, entry] as const),
   );
-  const isEveryKind = choice.kinds.length === fleetEventKinds.length;
+  const isEveryKind = filter.kinds.length === fleetEventKinds.length;
   const shown = snapshot.events.filter(
     ({ connectionId, event }) =>
       byKey.has(`${connectionId}.${event.cluster}`) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
-      (event.kind === 'unknown' ? isEveryKind : choice.kinds.includes(event.kind)),
+      (event.kind === 'unknown' ? isEveryKind : filter.kinds.includes(event.kind)),
   );
   const wasRequested = requestedStops(snapshot.events, nowMs);
   /** If the token cannot see all tasks, a hidden task may have requested the stop. */
-  const isUnasked = (fed: FeedEvent, entry: ClusterEntry | undefined): boolean =>
-    fed.event.kind === 'guest' &&
-    fed.event.to === 'stopped' &&
-    fed.event.from !== null &&
+  const isUnexpected = (item: FeedEvent, entry: ClusterEntry | undefined): boolean =>
+    item.event.kind === 'guest' &&
+    item.event.to === 'stopped' &&
+    item.event.from !== null &&
     (entry === undefined || missingRightFor(entry.record, 'tasks') === null) &&
-    !wasRequested(fed);
+    !wasRequested(item);
   const formerName = formerNames(snapshot.events);
   const menus = new Map<string, string>();
   /** Cached, because many events refer to the same record. */
-  const unfitOf = (about: string): string => {
-    const tags = menus.get(about) ?? menuTags(model, about);
-    menus.set(about, tags);
+  const menuTagsOf = (recordId: string): string => {
+    const tags = menus.get(recordId) ?? menuTags(model, recordId);
+    menus.set(recordId, tags);
     return tags;
   };
-  const contextOf = (fed: FeedEvent, id: string, partOf: string | null): RowContext => {
-    const { connectionId, event } = fed;
+  const contextOf = (item: FeedEvent, id: string, partOf: string | null): RowContext => {
+    const { connectionId, event } = item;
     const entry = byKey.get(`${connectionId}.${event.cluster}`);
-    const about = entry === undefined ? null : recordOfEvent(model, entry, event);
+    const recordId = entry === undefined ? null : recordOfEvent(model, entry, event);
     return {
       id,
       partOf,
       clusterName: entry === undefined ? event.cluster : clusterDisplayName(model, entry),
       nowMs,
       nameOf: (vmid) =>
-        formerName(fed) ??
+        formerName(item) ??
         (entry === undefined ? null : (model.guest(model.guestId(entry.id, vmid))?.name ?? null)),
-      open: entry === undefined ? null : openActionOf(model, entry, fed),
-      about,
-      unfit: about === null ? '' : unfitOf(about),
-      isUnasked: isUnasked(fed, entry),
+      open: entry === undefined ? null : openActionOf(model, entry, item),
+      recordId,
+      menuTags: recordId === null ? '' : menuTagsOf(recordId),
+      isUnexpected: isUnexpected(item, entry),
     };
   };
-  const rows = toStories(shown, choice.guest === null).flatMap((group) => groupRows(group, contextOf));
-  const none = entries.length === 0 ? timelinePageMessages.noCluster() : timelinePageMessages.noEvents();
+  const rows = groupEvents(shown, filter.guest === null).flatMap((group) => groupRows(group, contextOf));
+  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : timelinePageMessages.noEvents();
   return {
     id: 'events',
     title: timelinePageMessages.eventsTitle(),
-    columns: isAlone ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
+    columns: isSingleCluster ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: snapshot.isReading ? timelinePageMessages.loading() : none,
+    empty: snapshot.isReading ? timelinePageMessages.loading() : emptyText,
     notice: snapshot.hasMore ? timelinePageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [
       { key: 'day', label: timelinePageMessages.groupByDay() },
       { key: 'subject', label: timelinePageMessages.groupBySubject() },
       { key: 'kind', label: timelinePageMessages.groupByType() },
-      ...(isAlone ? [] : [{ key: 'cluster', label: timelinePageMessages.groupByCluster() }]),
+      ...(isSingleCluster ? [] : [{ key: 'cluster', label: timelinePageMessages.groupByCluster() }]),
     ],
   };
 }
 
 /** Returns a lookup for the names of guests that were destroyed after an event. Their VMIDs may have been reused. */
-function formerNames(events: readonly FeedEvent[]): (fed: FeedEvent) => string | null {
+function formerNames(events: readonly FeedEvent[]): (item: FeedEvent) => string | null {
   const keyOf = ({ connectionId, event }: FeedEvent): string =>
     `${connectionId}.${event.cluster}/${event.vmid}`;
-  const lives = new Map<string, FeedEvent['event'][]>();
-  for (const fed of events.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
-    if (fed.event.kind !== 'guest') continue;
-    const known = lives.get(keyOf(fed));
-    if (known === undefined) lives.set(keyOf(fed), [fed.event]);
-    else known.push(fed.event);
+  const guestEvents = new Map<string, FeedEvent['event'][]>();
+  for (const item of events.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
+    if (item.event.kind !== 'guest') continue;
+    const known = guestEvents.get(keyOf(item));
+    if (known === undefined) guestEvents.set(keyOf(item), [item.event]);
+    else known.push(item.event);
   }
-  return (fed) => {
-    const own = lives.get(keyOf(fed)) ?? [];
-    const end = own.findIndex(({ to, atMs }) => to === 'removed' && atMs >= fed.event.atMs);
+  return (item) => {
+    const own = guestEvents.get(keyOf(item)) ?? [];
+    const end = own.findIndex(({ to, atMs }) => to === 'removed' && atMs >= item.event.atMs);
     // A removal that was detected after a server restart has no name.
     return end === -1 ? null : (own[end]?.name ?? own[end - 1]?.name ?? null);
   };

@@ -2,33 +2,33 @@ import type { EventsFilter } from '../../client/timelineClient.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { serverOf } from '../serverOf.ts';
-import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
+import { selectedClusters, type TimelineFilter } from './timelineChoice.ts';
 import type { FeedSource } from './timelineFeed.ts';
 
 /** Returns the servers and queries that provide the events for a timeline filter. */
-export function feedSources(model: FleetModel, choice: TimelineChoice): FeedSource[] {
-  return chosenConnections(model, choice).map(({ connection, cluster }) => {
+export function feedSources(model: FleetModel, filter: TimelineFilter): FeedSource[] {
+  return selectedConnections(model, filter).map(({ connection, cluster }) => {
     const offsetMs = (): number => model.clockOffsetMs(connection.id);
     return {
       connectionId: connection.id,
-      queries: queriesOf(cluster, choice.guest),
+      queries: queriesOf(cluster, filter.guest),
       read: (query) => serverOf(connection).events(query),
-      toConsoleTime: (serverMs) => serverMs + offsetMs(),
-      toServerTime: (consoleMs) => consoleMs - offsetMs(),
+      toLocalTime: (serverMs) => serverMs + offsetMs(),
+      toServerTime: (localMs) => localMs - offsetMs(),
     };
   });
 }
 
 /** A connection with the key of its selected cluster, or `null` for all of its clusters. */
-export interface ChosenConnection {
+export interface SelectedConnection {
   readonly connection: ModelConnection;
   readonly cluster: string | null;
 }
 
 /** Returns the connections that a filter covers. */
-export function chosenConnections(model: FleetModel, choice: TimelineChoice): ChosenConnection[] {
-  const entries = chosenClusters(model, choice);
-  if (choice.cluster !== allClusters)
+export function selectedConnections(model: FleetModel, filter: TimelineFilter): SelectedConnection[] {
+  const entries = selectedClusters(model, filter);
+  if (filter.cluster !== allClusters)
     return entries.map(({ connection, record }) => ({ connection, cluster: record.key }));
   return [...new Map(entries.map(({ connection }) => [connection.id, connection])).values()].map(
     (connection) => ({ connection, cluster: null }),
@@ -37,11 +37,11 @@ export function chosenConnections(model: FleetModel, choice: TimelineChoice): Ch
 
 /** For a single guest, also queries the events that explain its state: quorum, nodes, fencing and polling gaps. */
 function queriesOf(cluster: string | null, guest: number | null): readonly EventsFilter[] {
-  const of = cluster === null ? {} : { cluster };
+  const clusterFilter = cluster === null ? {} : { cluster };
   return guest === null
-    ? [of]
+    ? [clusterFilter]
     : [
-        { ...of, vmid: guest },
-        { ...of, kinds: ['quorum', 'node', 'fencing', 'reading'] },
+        { ...clusterFilter, vmid: guest },
+        { ...clusterFilter, kinds: ['quorum', 'node', 'fencing', 'reading'] },
       ];
 }

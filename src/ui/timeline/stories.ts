@@ -12,9 +12,9 @@ export interface EventGroup {
 }
 
 /** An event that follows within this time joins the group, because Proxmox's lists are polled at different times. */
-const apartMs = 90_000;
+const maxGapMs = 90_000;
 
-const movingStates: ReadonlySet<string | null> = new Set([
+const transitionalStates: ReadonlySet<string | null> = new Set([
   'fence',
   'recovery',
   'migrate',
@@ -30,7 +30,7 @@ const movingStates: ReadonlySet<string | null> = new Set([
   'unseen',
 ]);
 /** Tasks that change whether or where a guest runs. */
-const movingTask =
+const stateChangingTask =
   /^(?:qm|vz)(?:start|stop|shutdown|reboot|reset|suspend|resume|pause|migrate)$|^qmigrate$|^ha/;
 
 /**
@@ -39,67 +39,67 @@ const movingTask =
  * @param events oldest first
  * @param isOfGuests whether to nest the guests that went down with a node under that node's group
  */
-export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): EventGroup[] {
+export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): EventGroup[] {
   const drafts: Draft[] = [];
   const open = new Map<string, Draft>();
-  for (const fed of events) {
-    const { event } = fed;
-    const about = aboutOf(event);
-    const key = `${fed.connectionId}.${event.cluster}.${about}`;
-    let draft = about === null ? undefined : open.get(key);
-    if (draft === undefined || (draft.moving.size === 0 && event.atMs - draft.lastMs > apartMs)) {
-      draft = { about: key, events: [fed], moving: new Set(), lastMs: 0 };
+  for (const item of events) {
+    const { event } = item;
+    const subjectKey = groupKeyOf(event);
+    const key = `${item.connectionId}.${event.cluster}.${subjectKey}`;
+    let draft = subjectKey === null ? undefined : open.get(key);
+    if (draft === undefined || (draft.inTransition.size === 0 && event.atMs - draft.lastMs > maxGapMs)) {
+      draft = { subjectKey: key, events: [item], inTransition: new Set(), lastMs: 0 };
       drafts.push(draft);
-      if (about !== null) open.set(key, draft);
-    } else draft.events.push(fed);
+      if (subjectKey !== null) open.set(key, draft);
+    } else draft.events.push(item);
     draft.lastMs = Math.max(draft.lastMs, event.endMs ?? event.atMs);
-    if (movingStates.has(event.to) || (event.kind === 'task' && event.endMs === null))
-      draft.moving.add(event.subject);
-    else draft.moving.delete(event.subject);
+    if (transitionalStates.has(event.to) || (event.kind === 'task' && event.endMs === null))
+      draft.inTransition.add(event.subject);
+    else draft.inTransition.delete(event.subject);
   }
-  const stories = drafts.flatMap(({ events: own }): EventGroup[] =>
-    own.some(({ event }) => isState(event))
+  const groups = drafts.flatMap(({ events: own }): EventGroup[] =>
+    own.some(({ event }) => isStateEvent(event))
       ? [{ events: own, guests: [] }]
-      : own.map((fed) => ({ events: [fed], guests: [] })),
+      : own.map((item) => ({ events: [item], guests: [] })),
   );
-  return isOfGuests ? withGuests(stories) : stories;
+  return nestGuests ? nestGuestGroups(groups) : groups;
 }
 
 interface Draft {
-  readonly about: string;
+  readonly subjectKey: string;
   readonly events: [FeedEvent, ...FeedEvent[]];
   /** Subjects that have not reached a stable state. */
-  readonly moving: Set<string>;
+  readonly inTransition: Set<string>;
   lastMs: number;
 }
 
 /** Returns the node or guest by which an event is grouped; `null` if it is never grouped. */
-function aboutOf({ kind, subject, vmid, detail }: FleetEvent): string | null {
+function groupKeyOf({ kind, subject, vmid, detail }: FleetEvent): string | null {
   const node = /^(?:node|lrm):(.+)$/.exec(subject)?.[1];
   if (node !== undefined) return `node:${node}`;
   if (vmid === null) return null;
-  return kind === 'guest' || kind === 'service' || (kind === 'task' && movingTask.test(detail ?? ''))
+  return kind === 'guest' || kind === 'service' || (kind === 'task' && stateChangingTask.test(detail ?? ''))
     ? `guest:${vmid}`
     : null;
 }
 
 /** Whether an event reports the state of a node or guest, rather than a task or a request. */
-export function isState({ subject }: FleetEvent): boolean {
+export function isStateEvent({ subject }: FleetEvent): boolean {
   return /^(?:node|guest|vm|ct):/.test(subject);
 }
 
 /** Moves the groups of guests that went down with a node under that node's group. */
-function withGuests(stories: readonly EventGroup[]): EventGroup[] {
+function nestGuestGroups(groups: readonly EventGroup[]): EventGroup[] {
   const losses = new Map<string, { readonly group: EventGroup; readonly guests: EventGroup[] }[]>();
-  for (const group of stories) {
+  for (const group of groups) {
     const lost = group.events.find(
-      ({ event }) => event.subject.startsWith('node:') && movingStates.has(event.to),
+      ({ event }) => event.subject.startsWith('node:') && transitionalStates.has(event.to),
     );
     if (lost === undefined) continue;
     const key = `${lost.connectionId}.${lost.event.cluster}.${lost.event.node}`;
     losses.set(key, [...(losses.get(key) ?? []), { group, guests: [] }]);
   }
-  const rest = stories.filter((group) => {
+  const rest = groups.filter((group) => {
     const lost = group.events.find(({ event }) => event.vmid !== null && lostWithNode.has(event.to));
     if (lost === undefined) return true;
     const { connectionId, event } = lost;

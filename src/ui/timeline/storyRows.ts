@@ -4,14 +4,14 @@ import type { TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { eventRow, type RowContext, stateAfter, stateBefore, summaryRow } from './eventRows.ts';
-import { isState, type EventGroup } from './stories.ts';
+import { isStateEvent, type EventGroup } from './stories.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
 /** Formats groups of timeline events as expandable table rows. */
 
 /** Returns the context for the row of an event, given the IDs of the row and its parent. */
-export type ContextOf = (fed: FeedEvent, id: string, partOf: string | null) => RowContext;
+export type ContextOf = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
 
 /** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
 export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
@@ -19,11 +19,11 @@ export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: strin
   const id = `event:${first.connectionId}.${first.event.id}`;
   if (others.length === 0 && group.guests.length === 0)
     return [eventRow(first.event, contextOf(first, id, partOf))];
-  const reported = summaryOf(group, (fed) => contextOf(fed, id, partOf).isUnasked);
+  const summary = summaryOf(group, (item) => contextOf(item, id, partOf).isUnexpected);
   return [
-    summaryRow(reported.about, contextOf(first, id, partOf), reported),
-    ...group.events.map((fed) =>
-      eventRow(fed.event, contextOf(fed, `step:${fed.connectionId}.${fed.event.id}`, id)),
+    summaryRow(summary.subjectEvent, contextOf(first, id, partOf), summary),
+    ...group.events.map((item) =>
+      eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id)),
     ),
     ...group.guests.flatMap((guest) => groupRows(guest, contextOf, id)),
   ];
@@ -31,7 +31,7 @@ export function groupRows(group: EventGroup, contextOf: ContextOf, partOf: strin
 
 interface Summary {
   /** The event that provides the row's subject, with the time of the group's first event. */
-  readonly about: FleetEvent;
+  readonly subjectEvent: FleetEvent;
   readonly state: StateView;
   readonly change: string;
   readonly details: string;
@@ -47,29 +47,29 @@ const downStates: ReadonlySet<string | null> = new Set([
 ]);
 const upStates: ReadonlySet<string | null> = new Set(['running', 'started', 'online', 'maintenance']);
 /** States that are never intentional. */
-const brokenStates: ReadonlySet<string | null> = new Set(['error', 'io-error', 'internal-error']);
+const errorStates: ReadonlySet<string | null> = new Set(['error', 'io-error', 'internal-error']);
 /** States in which HA has not finished recovery, or has failed. */
-const openStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
+const unresolvedStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
 
-function summaryOf({ events, guests }: EventGroup, isUnasked: (fed: FeedEvent) => boolean): Summary {
+function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEvent) => boolean): Summary {
   const [{ event: first }] = events;
-  const states = events.filter(({ event }) => isState(event));
+  const states = events.filter(({ event }) => isStateEvent(event));
   const run = states.filter(({ event }) => event.kind === 'guest');
   // The guest's own run state is used, unless HA has not finished with it.
   const lead = run.length > 0 ? run : states;
   const start = (lead[0] ?? events[0]).event;
   const last = (lead.at(-1) ?? events[0]).event;
   const ha = states.findLast(({ event }) => event.kind === 'service')?.event;
-  const end = ha !== undefined && openStates.has(ha.to) ? ha : last;
+  const end = ha !== undefined && unresolvedStates.has(ha.to) ? ha : last;
   const before = stateBefore(start);
   const down = states.find(({ event }) => downStates.has(event.to));
   const upMs = upStates.has(end.to) ? end.atMs : null;
-  const isBad =
-    states.some(({ event }) => brokenStates.has(event.to)) ||
+  const isUnplanned =
+    states.some(({ event }) => errorStates.has(event.to)) ||
     (down !== undefined &&
-      (first.vmid === null ? !isPlanned(events) : states.some((fed) => isLoss(fed.event) || isUnasked(fed))));
+      (first.vmid === null ? !isPlanned(events) : states.some((item) => isLoss(item.event) || isUnexpected(item))));
   const after = stateAfter(end);
-  const state = isBad && !isProblemTone(after.tone) ? passedTrouble(after) : after;
+  const state = isUnplanned && !isProblemTone(after.tone) ? asPastOutage(after) : after;
   const change =
     before === null
       ? after.label
@@ -83,7 +83,7 @@ function summaryOf({ events, guests }: EventGroup, isUnasked: (fed: FeedEvent) =
       ? change
       : formatOutage({ change, duration: formatDuration(upMs - down.event.atMs) });
   return {
-    about: { ...start, atMs: first.atMs },
+    subjectEvent: { ...start, atMs: first.atMs },
     state,
     change: withGuestCounts(changeWithOutage, guests),
     details: [...new Set(events.flatMap(({ event }) => event.user ?? []))]
@@ -93,7 +93,7 @@ function summaryOf({ events, guests }: EventGroup, isUnasked: (fed: FeedEvent) =
 }
 
 /** Keeps an outage marked as a warning even though it has ended. */
-function passedTrouble(state: StateView): StateView {
+function asPastOutage(state: StateView): StateView {
   return { ...state, tone: 'warn', explanation: timelinePageMessages.pastOutage() };
 }
 
@@ -111,7 +111,7 @@ function isPlanned(events: EventGroup['events']): boolean {
 function withGuestCounts(change: string, guests: readonly EventGroup[]): string {
   if (guests.length === 0) return change;
   const down = guests.filter(({ events }) => {
-    const last = events.findLast(({ event }) => isState(event))?.event;
+    const last = events.findLast(({ event }) => isStateEvent(event))?.event;
     return last === undefined || !upStates.has(last.to);
   });
   if (down.length === guests.length) return timelinePageMessages.guestsDown({ change, count: down.length });

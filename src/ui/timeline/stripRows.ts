@@ -6,8 +6,8 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { currentState } from './currentLanes.ts';
 import { subjectText } from './eventRows.ts';
-import { guestPieces } from './guestPieces.ts';
-import { blindSpans, subjectIntervals, type Piece, type Span, spansIn, stripText, toSegments } from './strips.ts';
+import { mergeGuestIntervals } from './guestPieces.ts';
+import { gapSpans, subjectIntervals, type Interval, type Span, spansIn, stripText, toSegments } from './strips.ts';
 import type { FeedSnapshot } from './timelineFeed.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
 
@@ -34,10 +34,10 @@ export function stripRows(input: StripRowsInput): {
 } {
   const all = input.entries.flatMap((entry) => stripsOf(input, entry));
   const strips = all.slice(0, maxStrips);
-  const left = all.length - strips.length;
+  const omitted = all.length - strips.length;
   return {
     strips,
-    notice: left === 0 ? null : timelinePageMessages.moreGuests({ count: left }),
+    notice: omitted === 0 ? null : timelinePageMessages.moreGuests({ count: omitted }),
   };
 }
 
@@ -53,12 +53,12 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   }
   const eventsOf = (subject: string): readonly FleetEvent[] => bySubject.get(subject) ?? [];
   const context = model.context(entry.id);
-  const isOldNow =
+  const isStale =
     context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
-  const blind = [
-    ...blindSpans(eventsOf('reading'), window),
+  const gaps = [
+    ...gapSpans(eventsOf('reading'), window),
     // The server cannot record the time since the extension itself stopped receiving updates.
-    ...(isOldNow ? [{ fromMs: context?.readAtMs ?? window.fromMs, toMs: window.toMs }] : []),
+    ...(isStale ? [{ fromMs: context?.readAtMs ?? window.fromMs, toMs: window.toMs }] : []),
   ];
   const completeFromMs = Math.min(
     window.toMs,
@@ -67,25 +67,25 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? Number.POSITIVE_INFINITY,
     ),
   );
-  const without = (subject: string, isIn: (state: string) => boolean): Span[] =>
+  const spansWhere = (subject: string, isIn: (state: string) => boolean): Span[] =>
     spansIn(eventsOf(subject), currentState(model, entry, subject), window, isIn);
   // Without quorum, HA data is stale. An offline node does not report its guests.
-  const blindOrMemory = [...blind, ...without('quorum', (state) => state === 'notQuorate')];
-  const lost = new Map(
+  const gapsWithoutQuorum = [...gaps, ...spansWhere('quorum', (state) => state === 'notQuorate')];
+  const offlineSpans = new Map(
     [...bySubject.keys()]
       .filter((subject) => subject.startsWith('node:'))
-      .map((subject) => [subject.slice('node:'.length), without(subject, (state) => lostStates.has(state))]),
+      .map((subject) => [subject.slice('node:'.length), spansWhere(subject, (state) => offlineStates.has(state))]),
   );
-  const piecesOf = (subject: string): Piece[] =>
+  const intervalsOf = (subject: string): Interval[] =>
     subjectIntervals({
       window,
       events: eventsOf(subject),
       current: currentState(model, entry, subject),
-      ...(/^(?:vm|ct|guest):/.test(subject) ? { blindOn: lost } : {}),
+      ...(/^(?:vm|ct|guest):/.test(subject) ? { gapsByNode: offlineSpans } : {}),
     });
-  const toStrip = (id: string, label: string, pieces: readonly Piece[], action: Strip['action']): Strip => {
-    const isMemory = /^(?:master$|arming$|guest:)/.test(id);
-    const segments = toSegments(pieces, { window, completeFromMs, blind: isMemory ? blindOrMemory : blind });
+  const toStrip = (id: string, label: string, intervals: readonly Interval[], action: Strip['action']): Strip => {
+    const needsQuorum = /^(?:master$|arming$|guest:)/.test(id);
+    const segments = toSegments(intervals, { window, completeFromMs, gaps: needsQuorum ? gapsWithoutQuorum : gaps });
     const title = input.entries.length === 1 ? label : `${input.nameOf(entry)}: ${label}`;
     return {
       id: `${entry.id} ${id}`,
@@ -95,12 +95,12 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       action,
     };
   };
-  const ofCluster = clusterSubjects(input, entry, bySubject).map((subject) =>
-    toStrip(subject, subjectLabel(subject), piecesOf(subject), null),
+  const clusterStrips = clusterSubjects(input, entry, bySubject).map((subject) =>
+    toStrip(subject, subjectLabel(subject), intervalsOf(subject), null),
   );
-  const ofGuests = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((number) => {
+  const guestStrips = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((number) => {
     const sid = sidOf(model, entry, number, bySubject);
-    const run = piecesOf(`guest:${number}`);
+    const run = intervalsOf(`guest:${number}`);
     const name =
       model.guest(model.guestId(entry.id, number))?.name ??
       [...eventsOf(`guest:${number}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
@@ -110,16 +110,16 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     return toStrip(
       `guest:${number}`,
       name === null ? String(number) : `${number} ${nameText(name)}`,
-      sid === null ? run : guestPieces(piecesOf(sid), run),
+      sid === null ? run : mergeGuestIntervals(intervalsOf(sid), run),
       vmid === null ? { kind: 'input', name: 'guest', value: String(number) } : null,
     );
   });
   const urgency = ({ segments }: Strip): number => toneRank[segments.at(-1)?.tone ?? 'off'];
   // Guests that are still down come first.
-  return [...ofCluster, ...ofGuests.sort((a, b) => urgency(b) - urgency(a))];
+  return [...clusterStrips, ...guestStrips.sort((a, b) => urgency(b) - urgency(a))];
 }
 
-const lostStates: ReadonlySet<string> = new Set(['offline', 'unseen', 'fence', 'maintenanceOff']);
+const offlineStates: ReadonlySet<string> = new Set(['offline', 'unseen', 'fence', 'maintenanceOff']);
 
 type EventsBySubject = ReadonlyMap<string, readonly FleetEvent[]>;
 
@@ -130,14 +130,14 @@ function clusterSubjects(
   events: EventsBySubject,
 ): string[] {
   if (vmid !== null) return ['quorum'];
-  const isAlone = entries.length === 1;
+  const isSingleCluster = entries.length === 1;
   const single = ['quorum', 'quorumDevice', 'master', 'arming'].filter(
     (subject) =>
       events.has(subject) ||
       subject === 'quorum' ||
-      (isAlone && subject !== 'quorumDevice' && currentState(model, entry, subject) !== null),
+      (isSingleCluster && subject !== 'quorumDevice' && currentState(model, entry, subject) !== null),
   );
-  const nodes = isAlone
+  const nodes = isSingleCluster
     ? [...model.index(entry.id).ids.node].flatMap((id) => {
         const name = model.node(id)?.name;
         return name === undefined ? [] : [`node:${name}`];

@@ -5,7 +5,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { type RecordedState, formatRecordedState } from './laneStates.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
-import { momentText } from './timeText.ts';
+import { formatTimestamp } from './timeText.ts';
 
 /** Converts a subject's events into the state intervals and segments of its timeline strip. */
 
@@ -24,13 +24,13 @@ export interface StripInput {
   /** The time from which the events are complete. */
   readonly completeFromMs: number;
   /** Spans in which the cluster was not polled or its data was stale. */
-  readonly blind: readonly Span[];
+  readonly gaps: readonly Span[];
   /** For each node, the spans in which the state of its guests was unknown. */
-  readonly blindOn?: ReadonlyMap<string, readonly Span[]>;
+  readonly gapsByNode?: ReadonlyMap<string, readonly Span[]>;
 }
 
 /** If a change may have occurred more than this long before it was detected, its time counts as unknown. */
-const sharpMs = 60_000;
+const maxTimeUncertaintyMs = 60_000;
 
 const changedAtUnknownTime = stateView(
   recordedStateMessages.changedAtUnknownTime,
@@ -53,7 +53,7 @@ const notWatched = stateView(
 const notReported = notReportedState();
 
 /** A span during which a subject was in one state. */
-export interface Piece extends Span {
+export interface Interval extends Span {
   /** `null` if the subject did not exist. */
   readonly state: StateView | null;
   /** The state as it was recorded; empty if it is unknown. */
@@ -65,92 +65,92 @@ export interface Piece extends Span {
 const outageStates: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
 
 /** Returns a subject's state intervals. The state is unknown while the subject's node was offline. */
-export function subjectIntervals(input: Pick<StripInput, 'window' | 'events' | 'current' | 'blindOn'>): Piece[] {
-  let pieces = piecesOf(input);
-  for (const [node, spans] of input.blindOn ?? [])
+export function subjectIntervals(input: Pick<StripInput, 'window' | 'events' | 'current' | 'gapsByNode'>): Interval[] {
+  let intervals = intervalsOf(input);
+  for (const [node, spans] of input.gapsByNode ?? [])
     for (const span of spans)
-      pieces = cover(pieces, span, notWatched, (piece) => piece.node === node && !outageStates.has(piece.rawState));
-  return pieces;
+      intervals = overlay(intervals, span, notWatched, (interval) => interval.node === node && !outageStates.has(interval.rawState));
+  return intervals;
 }
 
 /** Converts intervals to the segments to draw. Times that were not polled or recorded are shown as unknown. */
 export function toSegments(
-  reported: readonly Piece[],
-  { window, completeFromMs, blind }: Pick<StripInput, 'window' | 'completeFromMs' | 'blind'>,
+  reported: readonly Interval[],
+  { window, completeFromMs, gaps }: Pick<StripInput, 'window' | 'completeFromMs' | 'gaps'>,
 ): StripSegment[] {
-  let pieces = reported;
-  for (const span of blind) pieces = cover(pieces, span, notWatched);
+  let intervals = reported;
+  for (const span of gaps) intervals = overlay(intervals, span, notWatched);
   if (completeFromMs > window.fromMs)
-    pieces = cover(pieces, { fromMs: window.fromMs, toMs: completeFromMs }, notRecorded);
-  return joined(pieces).map(({ fromMs, toMs, state }) => ({
+    intervals = overlay(intervals, { fromMs: window.fromMs, toMs: completeFromMs }, notRecorded);
+  return mergeAdjacent(intervals).map(({ fromMs, toMs, state }) => ({
     fromMs,
     toMs,
     label: state.label,
     tone: state.tone,
     hint: timelinePageMessages.segmentHint({
       state: state.label,
-      from: momentText(fromMs, window.toMs),
-      to: momentText(toMs, window.toMs),
+      from: formatTimestamp(fromMs, window.toMs),
+      to: formatTimestamp(toMs, window.toMs),
       explanation: state.explanation,
     }),
   }));
 }
 
-function piecesOf({ window, events, current }: Pick<StripInput, 'window' | 'events' | 'current'>): Piece[] {
+function intervalsOf({ window, events, current }: Pick<StripInput, 'window' | 'events' | 'current'>): Interval[] {
   const [first] = events;
-  if (first === undefined) return [{ ...window, ...pieceOf(current) }];
-  const pieces: Piece[] = [];
+  if (first === undefined) return [{ ...window, ...intervalOf(current) }];
+  const intervals: Interval[] = [];
   let atMs = window.fromMs;
-  let before = pieceOf({ ...first, state: first.from ?? 'removed', node: first.fromNode });
+  let before = intervalOf({ ...first, state: first.from ?? 'removed', node: first.fromNode });
   for (const event of events) {
     // Between the last poll of the old state and the first poll of the new one, either may have applied.
     const sinceMs =
-      event.afterMs !== null && event.atMs - event.afterMs > sharpMs ? event.afterMs : event.atMs;
-    pieces.push({ ...before, fromMs: atMs, toMs: sinceMs });
+      event.afterMs !== null && event.atMs - event.afterMs > maxTimeUncertaintyMs ? event.afterMs : event.atMs;
+    intervals.push({ ...before, fromMs: atMs, toMs: sinceMs });
     if (sinceMs < event.atMs)
-      pieces.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, rawState: '', node: null });
+      intervals.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, rawState: '', node: null });
     atMs = event.atMs;
-    before = pieceOf(event.to === null ? null : { ...event, state: event.to });
+    before = intervalOf(event.to === null ? null : { ...event, state: event.to });
   }
-  pieces.push({ ...before, fromMs: atMs, toMs: window.toMs });
-  return pieces.map((piece) => clip(piece, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
+  intervals.push({ ...before, fromMs: atMs, toMs: window.toMs });
+  return intervals.map((interval) => clip(interval, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
 }
 
-function pieceOf(recorded: RecordedState | null): Omit<Piece, keyof Span> {
+function intervalOf(recorded: RecordedState | null): Omit<Interval, keyof Span> {
   if (recorded === null) return { state: notReported, rawState: '', node: null };
   const { state, node } = recorded;
   return { state: state === 'removed' ? null : formatRecordedState(recorded), rawState: state, node };
 }
 
-function clip<T extends Span>(piece: T, window: Span): T {
+function clip<T extends Span>(interval: T, window: Span): T {
   return {
-    ...piece,
-    fromMs: Math.max(piece.fromMs, window.fromMs),
-    toMs: Math.min(piece.toMs, window.toMs),
+    ...interval,
+    fromMs: Math.max(interval.fromMs, window.fromMs),
+    toMs: Math.min(interval.toMs, window.toMs),
   };
 }
 
 /** Replaces the state of the matching intervals within a span, except where the subject did not exist. */
-function cover(
-  pieces: readonly Piece[],
+function overlay(
+  intervals: readonly Interval[],
   span: Span,
   state: StateView,
-  isMeant: (piece: Piece) => boolean = () => true,
-): Piece[] {
-  return pieces.flatMap((piece) => {
-    const middle = clip(piece, span);
-    if (middle.toMs <= middle.fromMs || piece.state === null || !isMeant(piece)) return [piece];
+  appliesTo: (interval: Interval) => boolean = () => true,
+): Interval[] {
+  return intervals.flatMap((interval) => {
+    const middle = clip(interval, span);
+    if (middle.toMs <= middle.fromMs || interval.state === null || !appliesTo(interval)) return [interval];
     return [
-      { ...piece, toMs: middle.fromMs },
+      { ...interval, toMs: middle.fromMs },
       { ...middle, state, word: '' },
-      { ...piece, fromMs: middle.toMs },
+      { ...interval, fromMs: middle.toMs },
     ].filter(({ fromMs, toMs }) => toMs > fromMs);
   });
 }
 
-function joined(pieces: readonly Piece[]): (Span & { readonly state: StateView })[] {
+function mergeAdjacent(intervals: readonly Interval[]): (Span & { readonly state: StateView })[] {
   const result: (Span & { readonly state: StateView })[] = [];
-  for (const { fromMs, toMs, state } of pieces) {
+  for (const { fromMs, toMs, state } of intervals) {
     if (state === null) continue;
     const last = result.at(-1);
     if (last !== undefined && last.toMs === fromMs && last.state.label === state.label)
@@ -166,19 +166,19 @@ const maxAnnouncedStates = 12;
 /** Describes a strip for screen readers: "pve3: Online until 12:03:14, Offline until 12:05:20, then Online". */
 export function stripText(label: string, segments: readonly StripSegment[], nowMs: number): string {
   if (segments.length === 0) return timelinePageMessages.stripEmpty({ subject: label });
-  const spoken = segments.slice(-maxAnnouncedStates);
-  const left = segments.length - spoken.length;
-  const parts = spoken.map(({ label: state, toMs }, index) => {
-    if (index < spoken.length - 1)
-      return timelinePageMessages.stateUntil({ state, time: momentText(toMs, nowMs) });
-    return spoken.length === 1 ? state : timelinePageMessages.finalState({ state });
+  const announced = segments.slice(-maxAnnouncedStates);
+  const omitted = segments.length - announced.length;
+  const parts = announced.map(({ label: state, toMs }, index) => {
+    if (index < announced.length - 1)
+      return timelinePageMessages.stateUntil({ state, time: formatTimestamp(toMs, nowMs) });
+    return announced.length === 1 ? state : timelinePageMessages.finalState({ state });
   });
-  if (left > 0) parts.unshift(timelinePageMessages.earlierStates({ count: left }));
+  if (omitted > 0) parts.unshift(timelinePageMessages.earlierStates({ count: omitted }));
   return `${label}: ${parts.join(', ')}`;
 }
 
 /** Returns the spans in which the cluster was not polled, given the events of the subject `reading`, oldest first. */
-export function blindSpans(events: readonly FleetEvent[], window: Span): Span[] {
+export function gapSpans(events: readonly FleetEvent[], window: Span): Span[] {
   const spans: Span[] = [];
   let sinceMs: number | null = null;
   for (const [index, event] of events.entries()) {

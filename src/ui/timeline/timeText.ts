@@ -3,7 +3,7 @@ import { clockText, clockTextWithSeconds, dayText } from '../../base/clockText.t
 /** Formats timestamps and axis labels for the timeline. */
 
 /** Formats a local time, with the date if it is not today: "12:03:14", "20 Nov 12:03:14". */
-export function momentText(epochMs: number, nowMs: number): string {
+export function formatTimestamp(epochMs: number, nowMs: number): string {
   const time = clockTextWithSeconds(epochMs);
   return isSameDay(epochMs, nowMs) ? time : `${dayText(epochMs)} ${time}`;
 }

@@ -10,14 +10,14 @@ export const timelineRanges = ['tenMinutes', 'hour', 'sixHours', 'day', 'week', 
 export type TimelineRange = (typeof timelineRanges)[number];
 
 /** Validates a filter that is restored from a page key. */
-export const timelineChoiceSchema = z.object({
+export const timelineFilterSchema = z.object({
   /** A cluster's record ID, or {@link allClusters}. */
   cluster: z.string().max(400),
   guest: z.number().int().nullable(),
   kinds: z.array(z.enum(fleetEventKinds)).readonly(),
   range: z.enum(timelineRanges),
 });
-export type TimelineChoice = Readonly<z.infer<typeof timelineChoiceSchema>>;
+export type TimelineFilter = Readonly<z.infer<typeof timelineFilterSchema>>;
 
 /** The length of each time range. */
 export const rangeMs: Readonly<Record<TimelineRange, number>> = {
@@ -30,8 +30,8 @@ export const rangeMs: Readonly<Record<TimelineRange, number>> = {
 };
 
 /** Returns the connected clusters that match a filter. */
-export function chosenClusters(model: FleetModel, choice: TimelineChoice): readonly ClusterEntry[] {
-  if (choice.cluster === allClusters) return model.clusters();
-  const entry = model.clusterEntry(choice.cluster);
+export function selectedClusters(model: FleetModel, filter: TimelineFilter): readonly ClusterEntry[] {
+  if (filter.cluster === allClusters) return model.clusters();
+  const entry = model.clusterEntry(filter.cluster);
   return entry === undefined ? [] : [entry];
 }

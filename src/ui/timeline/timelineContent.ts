@@ -14,18 +14,18 @@ import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { PageContent, TableSource } from '../pages/consolePage.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { kindLabels } from './eventRows.ts';
-import type { TimelineFacts } from './eventTable.ts';
+import type { TimelineInput } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
 import type { Span } from './strips.ts';
 import {
-  chosenClusters,
+  selectedClusters,
   rangeMs,
-  type TimelineChoice,
+  type TimelineFilter,
   type TimelineRange,
   timelineRanges,
 } from './timelineChoice.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
-import { axisMarks, momentText } from './timeText.ts';
+import { axisMarks, formatTimestamp } from './timeText.ts';
 
 /** Lays out the timeline page. */
 
@@ -39,36 +39,36 @@ const rangeLabels: Readonly<Record<TimelineRange, string>> = {
 };
 
 /** Returns the page content: the filters, the state strips and the event table. */
-export function timelineContent(facts: TimelineFacts, events: TableSource): PageContent {
-  const { model, choice, snapshot, nowMs } = facts;
-  const entries = chosenClusters(model, choice);
-  const { window, recordedFromMs } = drawnSpan(facts, entries);
+export function timelineContent(input: TimelineInput, events: TableSource): PageContent {
+  const { model, filter, snapshot, nowMs } = input;
+  const entries = selectedClusters(model, filter);
+  const { window, recordedFromMs } = visibleSpan(input, entries);
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
-  const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, snapshot, window, nameOf });
+  const { strips, notice } = stripRows({ model, entries, vmid: filter.guest, snapshot, window, nameOf });
   const [only] = entries;
-  const isAlone = choice.cluster !== allClusters;
-  const scope = isAlone
+  const isSingleCluster = filter.cluster !== allClusters;
+  const scope = isSingleCluster
     ? only === undefined
       ? timelinePageMessages.unknownCluster()
       : nameOf(only)
     : commonMessages.allClusters();
-  const range = rangeLabels[choice.range];
+  const range = rangeLabels[filter.range];
   const subtitle =
-    choice.guest === null
+    filter.guest === null
       ? timelinePageMessages.subtitle({ scope, range })
-      : timelinePageMessages.subtitleForGuest({ scope, vmid: choice.guest, range });
+      : timelinePageMessages.subtitleForGuest({ scope, vmid: filter.guest, range });
   const count = snapshot.events.length;
   return {
     tab: timelinePageMessages.tab({ subtitle }),
     title: timelinePageMessages.title(),
     subtitle,
-    state: [{ state: freshnessOf(facts, entries) }],
-    choices: [clusterChoice(model, choice.cluster), guestChoice(facts, entries), rangeChoice(choice)],
+    state: [{ state: freshnessOf(input, entries) }],
+    choices: [clusterChoice(model, filter.cluster), guestChoice(input, entries), rangeChoice(filter)],
     buttons: [
       ownButton('export', timelinePageMessages.export()),
       ownButton('refresh', commonMessages.refresh()),
     ],
-    banners: [...timelineAlarms(model, choice), ...bannersOf(facts, entries)],
+    banners: [...timelineAlarms(model, filter), ...bannersOf(input, entries)],
     summary: snapshot.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
       {
@@ -80,7 +80,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         options: (Object.keys(kindLabels) as FleetEventKind[]).map((kind) => ({
           value: kind,
           label: kindLabels[kind],
-          isChosen: choice.kinds.includes(kind),
+          isChosen: filter.kinds.includes(kind),
         })),
       },
       section(
@@ -90,11 +90,11 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         recordedFromMs === null
           ? null
           : text([
-              { quiet: timelinePageMessages.recordingStartedAt({ time: momentText(recordedFromMs, nowMs) }) },
+              { quiet: timelinePageMessages.recordingStartedAt({ time: formatTimestamp(recordedFromMs, nowMs) }) },
             ]),
         notice === null ? null : text([{ quiet: notice }]),
       ),
-      liveTable('events', JSON.stringify(choice), events),
+      liveTable('events', JSON.stringify(filter), events),
       ...(snapshot.hasMore
         ? [
             {
@@ -114,29 +114,29 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
 }
 
 /** The shortest time span that the strips show. */
-const shortestSpanMs = 2 * 60_000;
+const minSpanMs = 2 * 60_000;
 
 /**
  * Returns the selected range without the time before recording started, so that a short history is not squeezed
  * against the edge.
  */
-function drawnSpan(
-  { choice, snapshot, nowMs }: TimelineFacts,
+function visibleSpan(
+  { filter, snapshot, nowMs }: TimelineInput,
   entries: readonly ClusterEntry[],
 ): { readonly window: Span; readonly recordedFromMs: number | null } {
-  const fromMs = nowMs - rangeMs[choice.range];
+  const fromMs = nowMs - rangeMs[filter.range];
   const firstMs = Math.min(
     ...entries.flatMap(
       ({ connection, record }) => snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? [],
     ),
   );
   return Number.isFinite(firstMs) && firstMs > fromMs
-    ? { window: { fromMs: Math.min(firstMs, nowMs - shortestSpanMs), toMs: nowMs }, recordedFromMs: firstMs }
+    ? { window: { fromMs: Math.min(firstMs, nowMs - minSpanMs), toMs: nowMs }, recordedFromMs: firstMs }
     : { window: { fromMs, toMs: nowMs }, recordedFromMs: null };
 }
 
-function freshnessOf({ model, choice, nowMs }: TimelineFacts, entries: readonly ClusterEntry[]): StateView {
-  if (choice.cluster === allClusters)
+function freshnessOf({ model, filter, nowMs }: TimelineInput, entries: readonly ClusterEntry[]): StateView {
+  if (filter.cluster === allClusters)
     return stateView(
       timelinePageMessages.clusterCount.message({ count: entries.length }),
       'calm',
@@ -149,18 +149,18 @@ function freshnessOf({ model, choice, nowMs }: TimelineFacts, entries: readonly 
 }
 
 /** Lists the guests that have events. The selected guest stays in the list even if it has none. */
-function guestChoice(facts: TimelineFacts, entries: readonly ClusterEntry[]): ChoicesBlock {
-  const chosen = facts.choice.guest === null ? '' : String(facts.choice.guest);
-  const guests = guestsOf(facts, entries);
-  const isMissing = chosen !== '' && !guests.some(({ value }) => value === chosen);
-  return listChoice('guest', commonMessages.guest(), chosen, [
+function guestChoice(input: TimelineInput, entries: readonly ClusterEntry[]): ChoicesBlock {
+  const selected = input.filter.guest === null ? '' : String(input.filter.guest);
+  const guests = guestsOf(input, entries);
+  const isMissing = selected !== '' && !guests.some(({ value }) => value === selected);
+  return listChoice('guest', commonMessages.guest(), selected, [
     { value: '', label: timelinePageMessages.allGuests() },
-    ...(isMissing ? [{ value: chosen, label: chosen }] : []),
+    ...(isMissing ? [{ value: selected, label: selected }] : []),
     ...guests,
   ]);
 }
 
-function rangeChoice({ range }: TimelineChoice): ChoicesBlock {
+function rangeChoice({ range }: TimelineFilter): ChoicesBlock {
   return listChoice(
     'range',
     commonMessages.timeRange(),
@@ -171,7 +171,7 @@ function rangeChoice({ range }: TimelineChoice): ChoicesBlock {
 
 /** Returns the guests that have events, sorted by VMID. */
 function guestsOf(
-  { model, snapshot }: TimelineFacts,
+  { model, snapshot }: TimelineInput,
   entries: readonly ClusterEntry[],
 ): { readonly value: string; readonly label: string }[] {
   const names = new Map<number, string | null>();
@@ -188,14 +188,14 @@ function guestsOf(
 }
 
 /** Returns the banners of the current alarms, without their buttons that open this page. */
-export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineChoice): Banner[] {
+export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineFilter): Banner[] {
   return leadingBanners(model, cluster, guest).map((banner) => ({
     ...banner,
     buttons: banner.buttons.filter(({ action }) => action.kind !== 'timeline'),
   }));
 }
 
-function bannersOf({ model, snapshot }: TimelineFacts, entries: readonly ClusterEntry[]): readonly Banner[] {
+function bannersOf({ model, snapshot }: TimelineInput, entries: readonly ClusterEntry[]): readonly Banner[] {
   const connections = new Set(entries.map(({ connection }) => connection.id));
   const nameOf = (id: string): string => nameText(model.connection(id)?.name ?? id);
   const failures = [...snapshot.errors].map(([connectionId, error]): Banner => {

@@ -12,8 +12,8 @@ export interface FeedSource {
   readonly queries: readonly Omit<EventsQuery, 'sinceMs' | 'untilMs' | 'limit' | 'before'>[];
   readonly read: (query: EventsQuery) => Promise<FleetEvents>;
   /** Converts a server time to local time. */
-  readonly toConsoleTime: (serverMs: number) => number;
-  readonly toServerTime: (consoleMs: number) => number;
+  readonly toLocalTime: (serverMs: number) => number;
+  readonly toServerTime: (localMs: number) => number;
 }
 
 /** An event with its times converted to local time. */
@@ -35,7 +35,7 @@ export interface FeedSnapshot {
   readonly isReading: boolean;
 }
 
-const pageRows = 1_000;
+const pageSize = 1_000;
 /** Maximum number of events to load. To see more, the user must narrow the filter or export the events. */
 const maxEvents = 20_000;
 /**
@@ -44,7 +44,7 @@ const maxEvents = 20_000;
  */
 const overlapMs = 10 * 60_000;
 
-interface Thread {
+interface Cursor {
   readonly source: FeedSource;
   readonly query: FeedSource['queries'][number];
   hasStarted: boolean;
@@ -55,7 +55,7 @@ interface Thread {
 
 /** Holds the loaded events of one time range. */
 export class TimelineFeed {
-  readonly #threads: readonly Thread[];
+  readonly #cursors: readonly Cursor[];
   readonly #sinceMs: () => number;
   readonly #events = new Map<string, FeedEvent>();
   readonly #recorded = new Map<string, number>();
@@ -66,27 +66,27 @@ export class TimelineFeed {
   /** @param sinceMs returns the current start of the time range, in local time */
   constructor(sources: readonly FeedSource[], sinceMs: () => number) {
     this.#sinceMs = sinceMs;
-    this.#threads = sources.flatMap((source) =>
+    this.#cursors = sources.flatMap((source) =>
       source.queries.map((query) => ({ source, query, hasStarted: false, next: null, oldestMs: Infinity })),
     );
   }
 
   /** Loads new events, or the latest page on the first call. Never rejects: errors are reported in the snapshot. */
   refresh(): Promise<void> {
-    return this.#run((thread) => this.#readNew(thread));
+    return this.#run((cursor) => this.#readNew(cursor));
   }
 
   /** Loads the next older page of each query that has one. */
-  more(): Promise<void> {
-    return this.#run(async (thread) => {
-      if (thread.next !== null) await this.#readPage(thread, { before: thread.next });
+  loadOlder(): Promise<void> {
+    return this.#run(async (cursor) => {
+      if (cursor.next !== null) await this.#readPage(cursor, { before: cursor.next });
     });
   }
 
   snapshot(): FeedSnapshot {
     const sinceMs = this.#sinceMs();
     const complete = new Map<string, number>();
-    for (const { source, hasStarted, next, oldestMs } of this.#threads) {
+    for (const { source, hasStarted, next, oldestMs } of this.#cursors) {
       const known = complete.get(source.connectionId) ?? sinceMs;
       const own = !hasStarted ? Infinity : next === null ? sinceMs : oldestMs;
       complete.set(source.connectionId, Math.max(known, own));
@@ -99,16 +99,16 @@ export class TimelineFeed {
       recordedFromMs: this.#recorded,
       errors: this.#errors,
       notices: this.#notices,
-      hasMore: this.#events.size < maxEvents && this.#threads.some(({ next }) => next !== null),
+      hasMore: this.#events.size < maxEvents && this.#cursors.some(({ next }) => next !== null),
       isReading: this.#running !== null,
     };
   }
 
   /** Runs loads one at a time, in the order in which they were requested. */
-  #run(read: (thread: Thread) => Promise<void>): Promise<void> {
+  #run(read: (cursor: Cursor) => Promise<void>): Promise<void> {
     const before = this.#running ?? Promise.resolve();
     const run = before
-      .then(() => Promise.all(this.#threads.map((thread) => this.#guarded(thread, read))))
+      .then(() => Promise.all(this.#cursors.map((cursor) => this.#readSafely(cursor, read))))
       .then(() => {
         if (this.#running === run) this.#running = null;
       });
@@ -116,66 +116,66 @@ export class TimelineFeed {
     return run;
   }
 
-  async #guarded(thread: Thread, read: (thread: Thread) => Promise<void>): Promise<void> {
-    const { connectionId } = thread.source;
+  async #readSafely(cursor: Cursor, read: (cursor: Cursor) => Promise<void>): Promise<void> {
+    const { connectionId } = cursor.source;
     try {
-      await read(thread);
+      await read(cursor);
       this.#errors.delete(connectionId);
     } catch (error) {
       this.#errors.set(connectionId, toFleetError(error));
     }
   }
 
-  async #readNew(thread: Thread): Promise<void> {
-    if (!thread.hasStarted) {
-      await this.#readPage(thread, {});
+  async #readNew(cursor: Cursor): Promise<void> {
+    if (!cursor.hasStarted) {
+      await this.#readPage(cursor, {});
       return;
     }
     const newest = Math.max(
       ...[...this.#events.values()]
-        .filter(({ connectionId }) => connectionId === thread.source.connectionId)
+        .filter(({ connectionId }) => connectionId === cursor.source.connectionId)
         .map(({ event }) => event.atMs),
       this.#sinceMs(),
     );
-    const { next } = await this.#request(thread, { sinceMs: thread.source.toServerTime(newest - overlapMs) });
+    const { next } = await this.#request(cursor, { sinceMs: cursor.source.toServerTime(newest - overlapMs) });
     if (next === null) return;
     // There are more new events than fit in one page, which leaves a gap, so start over.
-    thread.hasStarted = false;
-    thread.oldestMs = Infinity;
-    await this.#readPage(thread, {});
+    cursor.hasStarted = false;
+    cursor.oldestMs = Infinity;
+    await this.#readPage(cursor, {});
   }
 
-  async #readPage(thread: Thread, query: Pick<EventsQuery, 'before'>): Promise<void> {
-    const page = await this.#request(thread, {
+  async #readPage(cursor: Cursor, query: Pick<EventsQuery, 'before'>): Promise<void> {
+    const page = await this.#request(cursor, {
       ...query,
-      sinceMs: thread.source.toServerTime(this.#sinceMs()),
+      sinceMs: cursor.source.toServerTime(this.#sinceMs()),
     });
-    thread.hasStarted = true;
-    thread.next = page.next;
-    thread.oldestMs = Math.min(
-      thread.oldestMs,
-      ...page.events.map(({ atMs }) => thread.source.toConsoleTime(atMs)),
+    cursor.hasStarted = true;
+    cursor.next = page.next;
+    cursor.oldestMs = Math.min(
+      cursor.oldestMs,
+      ...page.events.map(({ atMs }) => cursor.source.toLocalTime(atMs)),
     );
   }
 
-  async #request({ source, query }: Thread, over: Partial<EventsQuery>): Promise<FleetEvents> {
-    const reply = await source.read({ ...query, limit: pageRows, ...over });
+  async #request({ source, query }: Cursor, overrides: Partial<EventsQuery>): Promise<FleetEvents> {
+    const reply = await source.read({ ...query, limit: pageSize, ...overrides });
     const { connectionId } = source;
     for (const event of reply.events)
-      this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: onConsoleClock(event, source) });
+      this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: onLocalClock(event, source) });
     for (const { cluster, sinceMs } of reply.recorded)
-      this.#recorded.set(`${connectionId}.${cluster}`, source.toConsoleTime(sinceMs));
+      this.#recorded.set(`${connectionId}.${cluster}`, source.toLocalTime(sinceMs));
     if (reply.notice === null) this.#notices.delete(connectionId);
     else this.#notices.set(connectionId, reply.notice);
     return reply;
   }
 }
 
-function onConsoleClock(event: FleetEvent, { toConsoleTime }: FeedSource): FleetEvent {
-  const orNull = (ms: number | null): number | null => (ms === null ? null : toConsoleTime(ms));
+function onLocalClock(event: FleetEvent, { toLocalTime }: FeedSource): FleetEvent {
+  const orNull = (ms: number | null): number | null => (ms === null ? null : toLocalTime(ms));
   return {
     ...event,
-    atMs: toConsoleTime(event.atMs),
+    atMs: toLocalTime(event.atMs),
     afterMs: orNull(event.afterMs),
     endMs: orNull(event.endMs),
   };

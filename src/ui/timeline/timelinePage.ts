@@ -7,9 +7,9 @@ import { BasePage } from '../pages/basePage.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { parseQuestion } from '../pages/question.ts';
 import { ListedTable } from '../table/listedTable.ts';
-import { eventTable, type TimelineFacts } from './eventTable.ts';
+import { eventTable, type TimelineInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
-import { rangeMs, type TimelineChoice, timelineChoiceSchema, timelineRanges } from './timelineChoice.ts';
+import { rangeMs, type TimelineFilter, timelineFilterSchema, timelineRanges } from './timelineChoice.ts';
 import { timelineAlarms, timelineContent } from './timelineContent.ts';
 import { TimelineFeed } from './timelineFeed.ts';
 
@@ -19,148 +19,148 @@ import { TimelineFeed } from './timelineFeed.ts';
 const refreshMs = 5_000;
 
 /** Returns the page key with the initial filter for a cluster (`null` for all clusters) and, optionally, a guest. */
-export function aboutTimeline(cluster: string | null, guest: number | null): string {
-  const choice: TimelineChoice = {
+export function timelinePageKey(cluster: string | null, guest: number | null): string {
+  const filter: TimelineFilter = {
     cluster: cluster ?? allClusters,
     guest,
     kinds: [...fleetEventKinds],
     range: guest === null ? 'hour' : 'day',
   };
-  return JSON.stringify(choice);
+  return JSON.stringify(filter);
 }
 
 /** Opens the timeline page. Returns `null` if the key is not a valid filter. */
-export function openTimelinePage(about: string, surroundings: PageSurroundings): ConsolePage | null {
-  const choice = parseQuestion(about, timelineChoiceSchema);
-  return choice === null ? null : new TimelinePage(choice, surroundings);
+export function openTimelinePage(about: string, services: PageSurroundings): ConsolePage | null {
+  const filter = parseQuestion(about, timelineFilterSchema);
+  return filter === null ? null : new TimelinePage(filter, services);
 }
 
 class TimelinePage extends BasePage implements ConsolePage {
-  readonly #surroundings: PageSurroundings;
-  readonly #events = new ListedTable(() => eventTable(this.#facts()));
-  #choice: TimelineChoice;
+  readonly #services: PageSurroundings;
+  readonly #events = new ListedTable(() => eventTable(this.#input()));
+  #filter: TimelineFilter;
   #feed: TimelineFeed;
   /** Identifies the feed's servers and queries, to detect when they change. */
   #sourcesKey = '';
   #isVisible = false;
-  #next: Disposable | null = null;
+  #timer: Disposable | null = null;
 
-  constructor(choice: TimelineChoice, surroundings: PageSurroundings) {
+  constructor(filter: TimelineFilter, services: PageSurroundings) {
     super();
-    this.#choice = choice;
-    this.#surroundings = surroundings;
+    this.#filter = filter;
+    this.#services = services;
     this.#feed = this.#newFeed();
     this.owned.add(
-      surroundings.model.onDidChange(() => {
+      services.model.onDidChange(() => {
         // Adding or removing a connection changes which servers to query.
-        if (this.#isVisible && this.#sources() !== this.#sourcesKey) this.#startOver();
+        if (this.#isVisible && this.#sources() !== this.#sourcesKey) this.#restart();
       }),
     );
-    const alarms = () => timelineAlarms(surroundings.model, this.#choice);
-    this.owned.add(watchBanners(surroundings.model, alarms, () => this.changed.fire()));
+    const alarms = () => timelineAlarms(services.model, this.#filter);
+    this.owned.add(watchBanners(services.model, alarms, () => this.changed.fire()));
   }
 
   get about(): string {
-    return JSON.stringify(this.#choice);
+    return JSON.stringify(this.#filter);
   }
 
   build(): PageContent {
-    return timelineContent(this.#facts(), this.#events);
+    return timelineContent(this.#input(), this.#events);
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
-    const { run } = this.#surroundings;
+    const { run } = this.#services;
     switch (name) {
       case 'cluster':
-        this.#choose({ cluster: value, guest: null });
+        this.#setFilter({ cluster: value, guest: null });
         return;
       case 'guest':
-        this.#choose({ guest: value === '' ? null : Number(value) });
+        this.#setFilter({ guest: value === '' ? null : Number(value) });
         return;
       case 'range':
-        this.#choose({ range: timelineRanges.find((range) => range === value) ?? this.#choice.range });
+        this.#setFilter({ range: timelineRanges.find((range) => range === value) ?? this.#filter.range });
         return;
       case 'kind':
         this.#toggle(value);
         return;
       case 'more':
-        this.#follow(this.#feed.more());
+        this.#trackRequest(this.#feed.loadOlder());
         return;
       case 'refresh':
         this.#read();
         return run('proxbox.view.refresh');
       case 'export':
-        return run('proxbox.cluster.exportTimeline', this.#choice);
+        return run('proxbox.cluster.exportTimeline', this.#filter);
     }
   }
 
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
-    this.#next?.dispose();
-    this.#next = null;
+    this.#timer?.dispose();
+    this.#timer = null;
     if (isVisible) this.#read();
   }
 
   override dispose(): void {
     this.#isVisible = false;
-    this.#next?.dispose();
+    this.#timer?.dispose();
     super.dispose();
   }
 
-  #facts(): TimelineFacts {
-    const { model, clock } = this.#surroundings;
-    return { model, choice: this.#choice, snapshot: this.#feed.snapshot(), nowMs: clock.now() };
+  #input(): TimelineInput {
+    const { model, clock } = this.#services;
+    return { model, filter: this.#filter, snapshot: this.#feed.snapshot(), nowMs: clock.now() };
   }
 
-  #choose(change: Partial<TimelineChoice>): void {
-    this.#choice = { ...this.#choice, ...change };
-    this.#startOver();
+  #setFilter(change: Partial<TimelineFilter>): void {
+    this.#filter = { ...this.#filter, ...change };
+    this.#restart();
   }
 
   /** Toggles an event kind. All kinds are always loaded, so this affects only the display. */
   #toggle(kind: string): void {
-    const { kinds } = this.#choice;
+    const { kinds } = this.#filter;
     const isShown = (each: FleetEventKind): boolean => kinds.includes(each) !== (each === kind);
-    this.#choice = { ...this.#choice, kinds: fleetEventKinds.filter(isShown) };
+    this.#filter = { ...this.#filter, kinds: fleetEventKinds.filter(isShown) };
     this.changed.fire();
   }
 
-  #startOver(): void {
+  #restart(): void {
     this.#feed = this.#newFeed();
     this.#read();
   }
 
   #newFeed(): TimelineFeed {
-    const { model, clock } = this.#surroundings;
-    const { range } = this.#choice;
+    const { model, clock } = this.#services;
+    const { range } = this.#filter;
     this.#sourcesKey = this.#sources();
-    return new TimelineFeed(feedSources(model, this.#choice), () => clock.now() - rangeMs[range]);
+    return new TimelineFeed(feedSources(model, this.#filter), () => clock.now() - rangeMs[range]);
   }
 
   #sources(): string {
-    return feedSources(this.#surroundings.model, this.#choice)
+    return feedSources(this.#services.model, this.#filter)
       .map(({ connectionId, queries }) => `${connectionId} ${JSON.stringify(queries)}`)
       .join('\n');
   }
 
   #read(): void {
-    this.#next?.dispose();
-    this.#next = null;
-    this.#follow(this.#feed.refresh());
+    this.#timer?.dispose();
+    this.#timer = null;
+    this.#trackRequest(this.#feed.refresh());
   }
 
   /**
    * Updates the page when a load starts and ends, and schedules the next one. Ignores the result if the feed has been
    * replaced.
    */
-  #follow(request: Promise<void>): void {
+  #trackRequest(request: Promise<void>): void {
     const feed = this.#feed;
     this.changed.fire();
     void request.then(() => {
       if (feed !== this.#feed) return;
       this.changed.fire();
-      this.#next?.dispose();
-      if (this.#isVisible) this.#next = this.#surroundings.clock.setTimeout(() => this.#read(), refreshMs);
+      this.#timer?.dispose();
+      if (this.#isVisible) this.#timer = this.#services.clock.setTimeout(() => this.#read(), refreshMs);
     });
   }
 }

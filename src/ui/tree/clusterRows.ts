@@ -10,8 +10,8 @@ import { clusterRejection, connectionStateView } from '../../domain/states/fresh
 import { timedLabelOf } from '../../domain/states/states.ts';
 import type { FailureTolerance } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { offTags } from '../operations/offWords.ts';
-import { unfitForCluster, unfitTags } from '../operations/unfitVerbs.ts';
+import { disabledTags } from '../operations/offWords.ts';
+import { hiddenClusterOperations, hiddenTreeTags } from '../operations/unfitVerbs.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -48,7 +48,7 @@ export function clusterRow(
       icon: state.icon,
       tone: state.tone,
       isMemory,
-      contextValue: `cluster${isUnread ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${unfitTags([...(context.lastKnown === null ? unfitForCluster(entry.record) : []), ...offTags(model, entry.id)])}`,
+      contextValue: `cluster${isUnread ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
       collapsible,
       kindLabel: commonMessages.cluster(),
       clusterName: null,

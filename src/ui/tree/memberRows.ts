@@ -18,8 +18,8 @@ import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { offTags } from '../operations/offWords.ts';
-import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
+import { disabledTags } from '../operations/offWords.ts';
+import { hiddenGuestOperations, hiddenResourceOperations, hiddenTreeTags } from '../operations/unfitVerbs.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowWords.ts';
 import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
@@ -111,7 +111,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
       ...base.parts,
       label: nameText(node.name),
       facts,
-      contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${unfitTags(offTags(model, id))}`,
+      contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: commonMessages.node(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
@@ -155,7 +155,7 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
         resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
         differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
-      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
+      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,
       kindLabel: asGuest === undefined ? treeMessages.haResource() : guestKindLabel(asGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
     }),
@@ -176,7 +176,7 @@ function guestRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
       ...base.parts,
       label: guestLabel(guest),
       facts: [stateText(state, place.nowMs), guest.node === null ? null : nameText(guest.node), managed],
-      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForGuest(guest), ...offTags(model, id)])}`,
+      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
     }),
@@ -215,7 +215,7 @@ function ruleRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
         describeRule(rule),
         treeMessages.resourceCount({ count: rule.resources.length }),
       ],
-      contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${unfitTags(offTags(model, id))}`,
+      contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haRule(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
@@ -241,7 +241,7 @@ function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
             ? treeMessages.noFailback()
             : null,
       ],
-      contextValue: `group${base.demo}${unfitTags(offTags(model, id))}`,
+      contextValue: `group${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haGroup(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),

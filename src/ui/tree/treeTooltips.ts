@@ -30,7 +30,7 @@ import { haTableMessages } from '../haStatus/haTableMessages.ts';
 import { resourceConfigCells } from '../haStatus/resourceWords.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { lockReason } from '../operations/lockReason.ts';
-import { offSentences } from '../operations/offWords.ts';
+import { disabledReasons } from '../operations/offWords.ts';
 import { drainSentence } from '../prediction/drainWords.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
@@ -79,7 +79,7 @@ export function rowTooltip(
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       sentence(state),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
-      ...offSentences(model, recordId).map((text) => escapeMarkdown(text, 400)),
+      ...disabledReasons(model, recordId).map((text) => escapeMarkdown(text, 400)),
       provenance(model, context, clusterId),
     ]
       .filter((part) => part !== '')

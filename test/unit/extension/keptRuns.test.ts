@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DocumentRunStore } from '../../../src/extension/intent/keptRuns.ts';
-import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
+import type { RunLocation } from '../../../src/ui/plans/intentSession.ts';
 
 type Open = Parameters<DocumentRunStore['record']>[0];
 type Services = ConstructorParameters<typeof DocumentRunStore>[0];
@@ -28,9 +28,9 @@ describe('DocumentRunStore', () => {
     const open = {
       uri: { toString: () => `file:///${name}` },
       session: {
-        runPlace: runUuid === null ? null : { connectionId: 'office', runUuid },
+        runLocation: runUuid === null ? null : { connectionId: 'office', runUuid },
         plan,
-        resume: async ({ runUuid: uuid }: RunPlace) => void resumed.push(uuid),
+        resume: async ({ runUuid: uuid }: RunLocation) => void resumed.push(uuid),
       },
     } as unknown as Open;
     return { open, resumed };

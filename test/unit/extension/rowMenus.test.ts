@@ -4,7 +4,7 @@ import { withOperationMenus } from '../../../scripts/lib/verbMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
 import { operationLabels } from '../../../src/domain/text/verbWords.ts';
-import { menuTags, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
+import { menuTags, hiddenOnGuestPage } from '../../../src/ui/operations/unfitVerbs.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
 import { openModel } from '../ui/support.ts';
@@ -102,7 +102,7 @@ describe('a row menu omits operations that do not apply', () => {
     for (const command of [...operations, ...own])
       assert.equal(onPages.has(command), command !== operationLabels.revert.command, command);
     const unfit = (over: object, resource?: object) =>
-      unfitOnPage(buildGuest(150, over), resource === undefined ? undefined : buildResource(150, resource));
+      hiddenOnGuestPage(buildGuest(150, over), resource === undefined ? undefined : buildResource(150, resource));
     assert.match(unfit({ haManaged: 'notManaged' }), /remove_from_ha.* unlock recover$/);
     assert.doesNotMatch(unfit({ haManaged: 'notManaged' }), /add_to_ha/);
     assert.match(unfit({ lock: 'backup', haManaged: 'managed' }, { state: 'error' }), /add_to_ha$/);

@@ -5,7 +5,7 @@ import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { haStatusHeader } from '../../../src/ui/haStatus/haStatusHeader.ts';
 import type { ConsolePage, PageSurroundings } from '../../../src/ui/pages/consolePage.ts';
 import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
-import { aboutTimeline, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
+import { timelinePageKey, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
 import { type ModelBench, openModel } from './support.ts';
@@ -15,7 +15,7 @@ type Open = (cluster: string | null, surroundings: PageSurroundings) => ConsoleP
 const pages: Record<string, Open> = {
   capacity: (cluster, surroundings) => openCapacityPage(cluster ?? '', surroundings),
   'failed tasks': (cluster, surroundings) => openTasksPage(aboutFailedTasks(cluster), surroundings),
-  timeline: (cluster, surroundings) => openTimelinePage(aboutTimeline(cluster, null), surroundings),
+  timeline: (cluster, surroundings) => openTimelinePage(timelinePageKey(cluster, null), surroundings),
 };
 
 const surroundingsOf = ({ model, clock }: ModelBench): PageSurroundings => ({
@@ -75,7 +75,7 @@ describe("alarm banners on a guest's timeline", () => {
   it('omit alarms that do not affect the guest', () => {
     const bench = openModel({ demo: { ...buildFleet('prod'), ...full } });
     const page =
-      openTimelinePage(aboutTimeline('cluster:demo.prod', 101), surroundingsOf(bench)) ?? assert.fail();
+      openTimelinePage(timelinePageKey('cluster:demo.prod', 101), surroundingsOf(bench)) ?? assert.fail();
     assert.deepEqual(firstLines(page), []);
     page.dispose();
   });

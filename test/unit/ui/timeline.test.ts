@@ -15,21 +15,21 @@ import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
 import { guestTaskMessages } from '../../../src/ui/guest/guestTaskMessages.ts';
 import { ListedTable } from '../../../src/ui/table/listedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
-import { eventTable, type TimelineFacts } from '../../../src/ui/timeline/eventTable.ts';
+import { eventTable, type TimelineInput } from '../../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
 import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
 import {
-  blindSpans,
+  gapSpans,
   subjectIntervals,
   type StripInput,
   stripText,
   toSegments,
 } from '../../../src/ui/timeline/strips.ts';
-import { rangeMs, type TimelineChoice } from '../../../src/ui/timeline/timelineChoice.ts';
+import { rangeMs, type TimelineFilter } from '../../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
-import { axisMarks, momentText } from '../../../src/ui/timeline/timeText.ts';
+import { axisMarks, formatTimestamp } from '../../../src/ui/timeline/timeText.ts';
 import {
   buildEvent,
   buildEvents,
@@ -44,7 +44,7 @@ import { guestMove, haMove, type ModelBench, only, openModel } from './support.t
 const minute = 60_000;
 const ago = (minutes: number): number => builtAtMs - minutes * minute;
 
-const choice: TimelineChoice = {
+const choice: TimelineFilter = {
   cluster: 'cluster:demo.prod',
   guest: null,
   kinds: fleetEventKinds,
@@ -59,7 +59,7 @@ interface Shown {
 }
 
 /** Extracts the parts of the page that these tests check. */
-function shownOf(facts: TimelineFacts): Shown {
+function shownOf(facts: TimelineInput): Shown {
   const events = new ListedTable(() => eventTable(facts));
   const { blocks, choices = [], banners } = timelineContent(facts, events);
   const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
@@ -72,17 +72,17 @@ function shownOf(facts: TimelineFacts): Shown {
 }
 
 /** Returns the page after its events have been loaded. */
-async function pageOf(bench: ModelBench, chosen: TimelineChoice = choice): Promise<Shown> {
-  const { model } = bench;
+async function pageOf(fixture: ModelBench, chosen: TimelineFilter = choice): Promise<Shown> {
+  const { model } = fixture;
   const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
   await feed.refresh();
-  return shownOf({ model, choice: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
+  return shownOf({ model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
-function benchWith(events: readonly FleetEvent[], over: Parameters<typeof buildEvents>[1] = {}): ModelBench {
-  const bench = openModel({ demo: buildFleet('prod') });
-  only(bench).timeline = async () => buildEvents(events, over);
-  return bench;
+function fixtureWith(events: readonly FleetEvent[], overrides: Parameters<typeof buildEvents>[1] = {}): ModelBench {
+  const fixture = openModel({ demo: buildFleet('prod') });
+  only(fixture).timeline = async () => buildEvents(events, overrides);
+  return fixture;
 }
 
 const brief = (segments: readonly StripSegment[]): string[] =>
@@ -100,16 +100,16 @@ const downWith = (node: string): string => recordedStateMessages.downWithNode({ 
 const timestamp = /.*\d\d:\d\d:\d\d/;
 
 describe('a guest that was destroyed', () => {
-  const ofGuest = (vmid: number, minutes: number, over: Partial<FleetEvent>): FleetEvent =>
+  const ofGuest = (vmid: number, minutes: number, overrides: Partial<FleetEvent>): FleetEvent =>
     buildEvent({
       ...{ id: `${vmid}/${minutes}`, kind: 'guest', subject: `guest:${vmid}`, vmid, name: null },
-      ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...over },
+      ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...overrides },
     });
 
   it('keeps its name in rows and strips, even if its VMID has been reused', async () => {
     const task = { kind: 'task', subject: 'task:x', from: null, to: 'ok', detail: 'qmdestroy' } as const;
     const { table, strips } = await pageOf(
-      benchWith([
+      fixtureWith([
         ofGuest(900, 5, {}),
         ofGuest(900, 15, { from: 'running', to: 'stopped', name: 'old-db' }),
         ofGuest(103, 30, { name: 'old-web' }),
@@ -126,14 +126,14 @@ describe('a guest that was destroyed', () => {
 
 describe('the timeline of a cluster that is not connected', () => {
   it('does not claim that there were no events', async () => {
-    assert.equal((await pageOf(benchWith([]))).table.empty, timelinePageMessages.noEvents());
-    const { table } = await pageOf(benchWith([]), { ...choice, cluster: 'cluster:removed.prod' });
+    assert.equal((await pageOf(fixtureWith([]))).table.empty, timelinePageMessages.noEvents());
+    const { table } = await pageOf(fixtureWith([]), { ...choice, cluster: 'cluster:removed.prod' });
     assert.equal(table.empty, timelinePageMessages.noCluster());
   });
 });
 
 describe('event descriptions', () => {
-  const changeOf = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
+  const changeOf = (overrides: Partial<FleetEvent>): string => changeText(buildEvent(overrides));
 
   it('name the previous and the new state', () => {
     assert.equal(changeOf({}), `${online} → ${offline}`);
@@ -244,9 +244,9 @@ describe('event descriptions', () => {
       nowMs: builtAtMs,
       nameOf: () => null,
       open: null,
-      about: null,
-      unfit: '',
-      isUnasked: false,
+      recordId: null,
+      menuTags: '',
+      isUnexpected: false,
       partOf: null,
     });
     assert.match(
@@ -259,15 +259,15 @@ describe('event descriptions', () => {
 describe('strips', () => {
   const segmentsOf = (input: StripInput) => toSegments(subjectIntervals(input), input);
   const window = { fromMs: ago(60), toMs: builtAtMs };
-  const segments = (events: readonly FleetEvent[], over: Partial<StripInput> = {}): string[] =>
+  const segments = (events: readonly FleetEvent[], overrides: Partial<StripInput> = {}): string[] =>
     brief(
       segmentsOf({
         window,
         events,
         current: { kind: 'node', subject: 'node:pve3', state: 'online', node: 'pve3' },
         completeFromMs: 0,
-        blind: [],
-        ...over,
+        gaps: [],
+        ...overrides,
       }),
     );
 
@@ -295,7 +295,7 @@ describe('strips', () => {
       `${recordedStateMessages.notRecorded()} 60-20`,
       `${online} 20-0`,
     ]);
-    assert.deepEqual(segments([], { blind: [{ fromMs: ago(30), toMs: ago(20) }] }), [
+    assert.deepEqual(segments([], { gaps: [{ fromMs: ago(30), toMs: ago(20) }] }), [
       `${online} 60-30`,
       `${unknown} 30-20`,
       `${online} 20-0`,
@@ -311,7 +311,7 @@ describe('strips', () => {
     const reading = (minutes: number, from: string | null, to: string): FleetEvent =>
       buildEvent({ kind: 'reading', subject: 'reading', atMs: ago(minutes), afterMs: null, from, to });
     const spans = (...events: FleetEvent[]): number[][] =>
-      blindSpans(events, window).map(({ fromMs, toMs }) => [
+      gapSpans(events, window).map(({ fromMs, toMs }) => [
         (builtAtMs - fromMs) / minute,
         (builtAtMs - toMs) / minute,
       ]);
@@ -329,10 +329,10 @@ describe('strips', () => {
       events: [buildEvent({ atMs: ago(40) }), buildEvent({ atMs: ago(30), from: 'offline', to: 'online' })],
       current: null,
       completeFromMs: 0,
-      blind: [],
+      gaps: [],
     });
     const until = (state: string, minutes: number) =>
-      timelinePageMessages.stateUntil({ state, time: momentText(ago(minutes), builtAtMs) });
+      timelinePageMessages.stateUntil({ state, time: formatTimestamp(ago(minutes), builtAtMs) });
     assert.equal(
       stripText('pve3', list, builtAtMs),
       `pve3: ${until(online, 40)}, ${until(offline, 30)}, ${timelinePageMessages.finalState({ state: online })}`,
@@ -369,7 +369,7 @@ describe('the axis across a daylight saving time change', () => {
 
 describe('timeline page', () => {
   it('has strips for the cluster, each node and each guest with events', async () => {
-    const bench = benchWith([
+    const fixture = fixtureWith([
       buildEvent({ atMs: ago(30) }),
       buildEvent({
         kind: 'service',
@@ -381,7 +381,7 @@ describe('timeline page', () => {
         to: 'error',
       }),
     ]);
-    const page = await pageOf(bench);
+    const page = await pageOf(fixture);
     assert.deepEqual(
       page.strips.map(({ label }) => label),
       [
@@ -412,7 +412,7 @@ describe('timeline page', () => {
 
   it('shows guests as unknown while their node is offline or the cluster has no quorum', async () => {
     const quorum = { kind: 'quorum', subject: 'quorum', node: null, fromNode: null } as const;
-    const bench = benchWith([
+    const fixture = fixtureWith([
       buildEvent({
         kind: 'guest',
         subject: 'guest:103',
@@ -426,7 +426,7 @@ describe('timeline page', () => {
       buildEvent({ ...quorum, atMs: ago(20), from: 'quorate', to: 'notQuorate' }),
       buildEvent({ ...quorum, atMs: ago(10), from: 'notQuorate', to: 'quorate' }),
     ]);
-    const page = await pageOf(bench);
+    const page = await pageOf(fixture);
     const of = (title: string): string[] =>
       brief(page.strips.find(({ label }) => label === title)?.segments ?? []);
     assert.deepEqual(of('103 guest-103'), [
@@ -445,11 +445,11 @@ describe('timeline page', () => {
   });
 
   describe('when a node goes offline', () => {
-    const stripOf = async (bench: ModelBench, label: string): Promise<string[]> =>
-      brief((await pageOf(bench)).strips.find((strip) => strip.label === label)?.segments ?? []);
+    const stripOf = async (fixture: ModelBench, label: string): Promise<string[]> =>
+      brief((await pageOf(fixture)).strips.find((strip) => strip.label === label)?.segments ?? []);
 
     it('shows one strip for a recovered guest, with the outage starting at the failure', async () => {
-      const bench = benchWith([
+      const fixture = fixtureWith([
         buildEvent({ atMs: ago(40) }),
         guestMove(40, 'running', 'nodeLost'),
         haMove(38, 'started', 'fence'),
@@ -458,7 +458,7 @@ describe('timeline page', () => {
         haMove(34, 'recovery', 'started', 'pve3', 'pve1'),
         guestMove(33.9, 'stopped', 'running', 'pve1'),
       ]);
-      const page = await pageOf(bench);
+      const page = await pageOf(fixture);
       const strips = page.strips.filter(({ label }) => label.includes('101'));
       assert.equal(strips.length, 1);
       assert.deepEqual(brief(strips[0]?.segments ?? []), [
@@ -476,18 +476,18 @@ describe('timeline page', () => {
     });
 
     it('shows guests that have been down since before the time range', async () => {
-      const bench = benchWith([]);
-      only(bench).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
-      assert.deepEqual(await stripOf(bench, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
-      assert.deepEqual(await stripOf(bench, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
+      const fixture = fixtureWith([]);
+      only(fixture).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
+      assert.deepEqual(await stripOf(fixture, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(fixture, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
     });
   });
 
   it('tags each row with the hidden and disabled items of its context menu', async () => {
-    const bench = benchWith([guestMove(5, 'running', 'stopped')]);
-    const menu = async () => (await pageOf(bench)).table.rows[0]?.unfit?.split(' ') ?? [];
+    const fixture = fixtureWith([guestMove(5, 'running', 'stopped')]);
+    const menu = async () => (await pageOf(fixture)).table.rows[0]?.unfit?.split(' ') ?? [];
     assert.deepEqual(await menu(), ['start', 'resume', 'add_to_ha', 'unlock', 'recover']);
-    only(bench).change({
+    only(fixture).change({
       guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],
     });
     const tags = await menu();
@@ -497,8 +497,8 @@ describe('timeline page', () => {
   });
 
   it("links each row's context menu to its record, unless the record no longer exists", async () => {
-    const about = async (over: Partial<FleetEvent>): Promise<string | null | undefined> => {
-      const page = await pageOf(benchWith([buildEvent({ id: 'one', atMs: ago(5), ...over })]));
+    const about = async (overrides: Partial<FleetEvent>): Promise<string | null | undefined> => {
+      const page = await pageOf(fixtureWith([buildEvent({ id: 'one', atMs: ago(5), ...overrides })]));
       return page.table.rows[0]?.about;
     };
     const service = { kind: 'service', vmid: 101 } as const;
@@ -510,24 +510,24 @@ describe('timeline page', () => {
   });
 
   it('applies the kind filter to the table but not to the strips', async () => {
-    const bench = benchWith([
+    const fixture = fixtureWith([
       buildEvent({ atMs: ago(30) }),
       buildEvent({ kind: 'unknown', subject: 'weather', atMs: ago(5) }),
     ]);
-    assert.equal((await pageOf(bench)).table.rows.length, 2, 'kinds from a newer server are shown too');
-    const page = await pageOf(bench, { ...choice, kinds: ['task'] });
+    assert.equal((await pageOf(fixture)).table.rows.length, 2, 'kinds from a newer server are shown too');
+    const page = await pageOf(fixture, { ...choice, kinds: ['task'] });
     assert.equal(page.table.rows.length, 0);
     assert.equal(page.strips.find(({ label }) => label === 'pve3')?.segments.length, 2);
   });
 
   it('queries the events of a guest and the cluster events that explain them', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const queries: EventsQuery[] = [];
-    only(bench).timeline = async (query) => {
+    only(fixture).timeline = async (query) => {
       queries.push(query);
       return buildEvents([]);
     };
-    const page = await pageOf(bench, { ...choice, guest: 101 });
+    const page = await pageOf(fixture, { ...choice, guest: 101 });
     assert.deepEqual(
       queries.map(({ cluster, vmid, kinds }) => [cluster, vmid, kinds]),
       [
@@ -542,15 +542,15 @@ describe('timeline page', () => {
   });
 
   it('merges several servers and prefixes the cluster names', async () => {
-    const bench = openModel({ a: buildFleet('prod'), b: buildFleet('lab') });
-    const [a, b] = Object.values(bench.connections);
+    const fixture = openModel({ a: buildFleet('prod'), b: buildFleet('lab') });
+    const [a, b] = Object.values(fixture.connections);
     assert.ok(a && b);
     a.timeline = async () => buildEvents([buildEvent({ atMs: ago(10) })]);
     b.timeline = async () =>
       buildEvents([buildEvent({ atMs: ago(20), cluster: 'lab' })], {
         recorded: [{ cluster: 'lab', sinceMs: 0 }],
       });
-    const page = await pageOf(bench, { ...choice, cluster: allClusters });
+    const page = await pageOf(fixture, { ...choice, cluster: allClusters });
     assert.deepEqual(
       page.table.rows.map(({ cells }) => cells.cluster?.text),
       ['lab', 'prod'],
@@ -562,14 +562,14 @@ describe('timeline page', () => {
   });
 
   it('keeps the loaded events and shows a banner when a refresh fails', async () => {
-    const bench = benchWith([buildEvent({ atMs: ago(30) })]);
-    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    const fixture = fixtureWith([buildEvent({ atMs: ago(30) })]);
+    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
-    only(bench).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
+    only(fixture).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
     await feed.refresh();
     const page = shownOf({
-      model: bench.model,
-      choice,
+      model: fixture.model,
+      filter: choice,
       snapshot: feed.snapshot(),
       nowMs: builtAtMs,
     });
@@ -581,9 +581,9 @@ describe('timeline page', () => {
   });
 
   it('reports a server without a timeline and shows all states as unknown', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    only(bench).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
-    const page = await pageOf(bench);
+    const fixture = openModel({ demo: buildFleet('prod') });
+    only(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
+    const page = await pageOf(fixture);
     assert.match(
       page.banners.at(-1)?.what ?? '',
       messagePattern(timelinePageMessages.notSupported, { connection: 'demo' }),
@@ -592,27 +592,27 @@ describe('timeline page', () => {
   });
 
   it("shows the server's notice", async () => {
-    const bench = benchWith([], { kept: 'memory', notice: 'This server has no store.' });
-    assert.match((await pageOf(bench)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
+    const fixture = fixtureWith([], { kept: 'memory', notice: 'This server has no store.' });
+    assert.match((await pageOf(fixture)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
   });
 
   it('shows the time since the connection was lost as unknown', async () => {
-    const bench = benchWith([]);
-    const connection = only(bench);
-    await bench.clock.advance(10 * minute);
+    const fixture = fixtureWith([]);
+    const connection = only(fixture);
+    await fixture.clock.advance(10 * minute);
     connection.setState({
       kind: 'waiting',
       error: fleetError('timeout', 'no answer'),
-      retryAtMs: bench.clock.now() + 1_000,
+      retryAtMs: fixture.clock.now() + 1_000,
     });
-    await bench.clock.advance(10_000);
-    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    await fixture.clock.advance(10_000);
+    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
     const page = shownOf({
-      model: bench.model,
-      choice,
+      model: fixture.model,
+      filter: choice,
       snapshot: feed.snapshot(),
-      nowMs: bench.clock.now(),
+      nowMs: fixture.clock.now(),
     });
     assert.equal(page.strips[0]?.segments.at(-1)?.tone, 'unknown');
   });
@@ -622,9 +622,9 @@ describe('loading events in pages', () => {
   const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
 
-  function paged(bench: ModelBench): EventsQuery[] {
+  function paged(fixture: ModelBench): EventsQuery[] {
     const queries: EventsQuery[] = [];
-    only(bench).timeline = async (query) => {
+    only(fixture).timeline = async (query) => {
       queries.push(query);
       const from = query.before === undefined ? 0 : Number(query.before);
       const events = all.filter(({ atMs }) => atMs >= (query.sinceMs ?? 0)).slice(from, from + 10);
@@ -634,14 +634,14 @@ describe('loading events in pages', () => {
   }
 
   it('loads older pages on demand, without gaps or duplicates', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
-    const queries = paged(bench);
-    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    const fixture = openModel({ demo: buildFleet('prod') });
+    const queries = paged(fixture);
+    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
     assert.equal(feed.snapshot().events.length, 10);
     assert.equal(feed.snapshot().hasMore, true);
     assert.equal(feed.snapshot().completeFromMs.get('demo'), event(15).atMs);
-    await Promise.all([feed.more(), feed.more()]);
+    await Promise.all([feed.loadOlder(), feed.loadOlder()]);
     assert.equal(feed.snapshot().events.length, 25);
     assert.equal(feed.snapshot().hasMore, false);
     assert.equal(feed.snapshot().completeFromMs.get('demo'), ago(60));
@@ -656,13 +656,13 @@ describe('loading events in pages', () => {
   });
 
   it('reloads recent events with an overlap, and updates a task that has ended', async () => {
-    const bench = openModel({ demo: buildFleet('prod') });
+    const fixture = openModel({ demo: buildFleet('prod') });
     const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
-    only(bench).timeline = async () => buildEvents([task]);
-    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    only(fixture).timeline = async () => buildEvents([task]);
+    const feed = new TimelineFeed(feedSources(fixture.model, choice), () => ago(60));
     await feed.refresh();
     let sinceMs = 0;
-    only(bench).timeline = async (query) => {
+    only(fixture).timeline = async (query) => {
       sinceMs = query.sinceMs ?? 0;
       return buildEvents([{ ...task, to: 'OK', endMs: builtAtMs }]);
     };

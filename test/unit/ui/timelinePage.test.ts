@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
-import { aboutTimeline, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
+import { timelinePageKey, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
 import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
@@ -8,22 +8,22 @@ import { messagePattern } from '../../support/messagePattern.ts';
 import { type ModelBench, only, openModel } from './support.ts';
 
 describe('an open timeline page', () => {
-  let bench: ModelBench;
+  let fixture: ModelBench;
   let page: ConsolePage;
   let requestCount: number;
-  let ran: string[];
+  let commands: string[];
   beforeEach(() => {
-    bench = openModel({ demo: buildFleet('prod') });
+    fixture = openModel({ demo: buildFleet('prod') });
     requestCount = 0;
-    ran = [];
-    only(bench).timeline = async () => {
+    commands = [];
+    only(fixture).timeline = async () => {
       requestCount += 1;
       return buildEvents([buildEvent({ atMs: builtAtMs - 60_000 })]);
     };
-    const opened = openTimelinePage(aboutTimeline('cluster:demo.prod', null), {
-      model: bench.model,
-      clock: bench.clock,
-      run: async (command) => void ran.push(command),
+    const opened = openTimelinePage(timelinePageKey('cluster:demo.prod', null), {
+      model: fixture.model,
+      clock: fixture.clock,
+      run: async (command) => void commands.push(command),
       copy: async () => undefined,
     });
     assert.ok(opened);
@@ -31,7 +31,7 @@ describe('an open timeline page', () => {
   });
   afterEach(() => {
     page.dispose();
-    bench.model.dispose();
+    fixture.model.dispose();
   });
 
   const choose = (name: string, value: string) => page.handle({ kind: 'input', name, value });
@@ -42,11 +42,11 @@ describe('an open timeline page', () => {
     page.setVisible?.(true);
     await settle();
     assert.equal(requestCount, 1);
-    await bench.clock.advance(5_000);
+    await fixture.clock.advance(5_000);
     await settle();
     assert.equal(requestCount, 2);
     page.setVisible?.(false);
-    await bench.clock.advance(60_000);
+    await fixture.clock.advance(60_000);
     await settle();
     assert.equal(requestCount, 2);
   });
@@ -58,7 +58,7 @@ describe('an open timeline page', () => {
   ] as const)
     it(`draws ${drawnMinutes} minutes of the last hour if ${recordedMinutes} were recorded`, async () => {
       const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
-      only(bench).timeline = async () => buildEvents([], { recorded });
+      only(fixture).timeline = async () => buildEvents([], { recorded });
       page.setVisible?.(true);
       await settle();
       const parts = page
@@ -89,6 +89,6 @@ describe('an open timeline page', () => {
   it('delegates export and refresh to commands', async () => {
     await choose('export', '');
     await choose('refresh', '');
-    assert.deepEqual(ran, ['proxbox.cluster.exportTimeline', 'proxbox.view.refresh']);
+    assert.deepEqual(commands, ['proxbox.cluster.exportTimeline', 'proxbox.view.refresh']);
   });
 });

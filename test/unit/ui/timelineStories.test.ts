@@ -20,7 +20,7 @@ function rowsOf(
   const { model } = openModel({ demo: buildFleet('prod', { missingRights }) });
   return eventTable({
     model,
-    choice: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },
+    filter: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },
     snapshot: {
       events: events.map((event, index) => ({ connectionId: 'demo', event: { ...event, id: `e${index}` } })),
       completeFromMs: new Map(),

@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { showError, showInfo } from '../../messages.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -29,7 +29,7 @@ export async function verifyJournal({ poller, services }: ChangeViews): Promise<
           }),
         );
     } catch (error) {
-      throw new UserFacingError(intentSentence(error, connectionName));
+      throw new UserFacingError(formatIntentError(error, connectionName));
     }
   }
 }

@@ -1,9 +1,9 @@
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
+import { deletionPageKey } from '../../../ui/approvals/deletionPage.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
-import { guestLabel } from '../../../ui/changes/guestLabel.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { requestGuestLabel } from '../../../ui/changes/guestLabel.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -24,7 +24,7 @@ export async function requestRollback(views: ChangeViews, pages: PageManager, gu
   const { cluster, vmid, node, kind } = guest;
   const label = approvalCommandMessages.guestOnCluster({ guest: changeLabel(guest), cluster });
   const me = await intent.me().catch((error: unknown) => {
-    throw new UserFacingError(intentSentence(error, setting.name));
+    throw new UserFacingError(formatIntentError(error, setting.name));
   });
   if (!me.guarded_actions.includes('rollback'))
     throw new UserFacingError(approvalCommandMessages.rollbackUnsupported({ name: setting.name }));
@@ -58,9 +58,9 @@ export async function requestRollback(views: ChangeViews, pages: PageManager, gu
     });
     // VS Code sets a webview's accessible name only once, so load the request before opening its page.
     await views.poller.refresh();
-    void showInfo(approvalCommandMessages.rollbackRequested({ guest: guestLabel(request) }));
-    await pages.open('proxbox.deletion', aboutDeletion({ connectionId: setting.id, requestId: request.id }));
+    void showInfo(approvalCommandMessages.rollbackRequested({ guest: requestGuestLabel(request) }));
+    await pages.open('proxbox.deletion', deletionPageKey({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, setting.name));
+    throw new UserFacingError(formatIntentError(error, setting.name));
   }
 }

@@ -3,8 +3,8 @@ import type { IntentClient } from '../../../client/intentClient.ts';
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
 import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.ts';
-import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { withClusterDisplayName, requestGuestLabel } from '../../../ui/changes/guestLabel.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -42,12 +42,12 @@ export interface SelectedRequest {
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
 export async function fetchPermittedRequest(views: ChangeViews, address: DeletionAddress, decision: Decision): Promise<SelectedRequest> {
   const response = await callRequestServer(views, address, (intent) => intent.deletionRequest(address.requestId));
-  const request = asShown(views.services.model, address.connectionId, response);
+  const request = withClusterDisplayName(views.services.model, address.connectionId, response);
   const permission = allowanceOf(request, decision);
   if (permission?.allowed !== true)
     throw new UserFacingError(
       notPermittedMessages[decision]({
-        guest: guestLabel(request),
+        guest: requestGuestLabel(request),
         reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
       }),
     );
@@ -65,7 +65,7 @@ export async function callRequestServer<T>(
   try {
     return await call(active.intent);
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, active.setting.name));
+    throw new UserFacingError(formatIntentError(error, active.setting.name));
   }
 }
 
@@ -94,7 +94,7 @@ export async function chooseAddress(
     requests
       .filter((request) => decision === null || allowanceOf(request, decision)?.allowed === true)
       .map((request) => ({
-        label: guestLabel(request),
+        label: requestGuestLabel(request),
         description: `${connectionName} · ${actionMessagesOf(request).name()} · ${deletionState(request).label}`,
         address: { connectionId, requestId: request.id },
       })),

@@ -7,10 +7,10 @@ import {
   approvalBlocker,
   executeConfirmation,
 } from '../../../ui/approvals/deletionConfirmations.ts';
-import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
+import { deletionPageKey } from '../../../ui/approvals/deletionPage.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
-import { endSentence } from '../../../ui/changes/deletionStates.ts';
-import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
+import { requestResultText } from '../../../ui/changes/deletionStates.ts';
+import { withClusterDisplayName, requestGuestLabel } from '../../../ui/changes/guestLabel.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestWords.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
@@ -28,7 +28,7 @@ import { callRequestServer, type SelectedRequest, chooseAddress, fetchPermittedR
 /** Opens the page of a request. */
 export async function openDeletion(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
   const address = await chooseAddress(views, argument, null);
-  if (address !== undefined) await pages.open('proxbox.deletion', aboutDeletion(address));
+  if (address !== undefined) await pages.open('proxbox.deletion', deletionPageKey(address));
 }
 
 /** Opens a diff between the guest at the time of the request and the guest now. */
@@ -43,7 +43,7 @@ export async function approveDeletion(views: ChangeViews, argument: unknown, all
   if (chosen === undefined) return;
   if (!(await requestConfirmation(approveConfirmation(chosen.request, serverNowOf(views, chosen.address))))) return;
   await sendDecision(views, chosen, (intent) => intent.approveDeletion(chosen.request.id, targetOf(chosen.request)));
-  void showInfo(actionMessagesOf(chosen.request).approvedNotification({ guest: guestLabel(chosen.request) }));
+  void showInfo(actionMessagesOf(chosen.request).approvedNotification({ guest: requestGuestLabel(chosen.request) }));
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
@@ -57,8 +57,8 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, all
   const { request, address } = chosen;
   await sendDecision(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
   const execution = watchExecution(views, address);
-  const watched = await watchWithProgress(actionMessagesOf(request).progress({ guest: guestLabel(request) }), {
-    label: guestLabel(request),
+  const watched = await watchWithProgress(actionMessagesOf(request).progress({ guest: requestGuestLabel(request) }), {
+    label: requestGuestLabel(request),
     ended: execution.ended,
     task: () => {
       const now = views.poller.request(address.connectionId, address.requestId);
@@ -76,11 +76,11 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, all
   const isConnected = views.services.registry.active.has(address.connectionId);
   if (isConnected && last?.state === 'approved') {
     const reason = last.error ?? last.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
-    void showWarning(approvalCommandMessages.notExecuted({ guest: guestLabel(request), reason }));
+    void showWarning(approvalCommandMessages.notExecuted({ guest: requestGuestLabel(request), reason }));
     return;
   }
   if (last === undefined || last.state === 'executing' || last.state === 'approved') {
-    void showWarning(approvalCommandMessages.resultUnknown({ guest: guestLabel(request) }));
+    void showWarning(approvalCommandMessages.resultUnknown({ guest: requestGuestLabel(request) }));
     return;
   }
   const task = taskOfRequest(address.connectionId, last);
@@ -88,7 +88,7 @@ export async function executeDeletion(views: ChangeViews, argument: unknown, all
   const show = !hasSucceeded ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
   // Not awaited: the notification can stay open long after the command has finished.
   void show(
-    endSentence(asShown(views.services.model, address.connectionId, last)),
+    requestResultText(withClusterDisplayName(views.services.model, address.connectionId, last)),
     ...(task === null ? [] : [extensionMessages.openTaskLog()]),
   ).then((choice) =>
     choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),

@@ -1,4 +1,4 @@
-import { rejectionQuestion, rejectionReport } from '../../../ui/approvals/rejection.ts';
+import { rejectionPrompt, rejectionReport } from '../../../ui/approvals/rejection.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { promptForText, showInfo } from '../../messages.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -14,7 +14,7 @@ export async function rejectDeletion(views: ChangeViews, argument: unknown, all:
   // Check all permissions before prompting, because the reason applies to the whole selection.
   const chosen = await Promise.all(addresses.map((address) => fetchPermittedRequest(views, address, 'reject')));
   const reason = await promptForText({
-    ...rejectionQuestion(chosen.map(({ request }) => request)),
+    ...rejectionPrompt(chosen.map(({ request }) => request)),
     validateInput: (text) =>
       text.trim().length >= 3 && text.trim().length <= 255
         ? null

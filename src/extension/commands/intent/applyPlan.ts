@@ -2,12 +2,12 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { isItemEnded, isRunGood } from '../../../ui/changes/runStates.ts';
+import { isItemEnded, isRunSuccessful } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
-import { NotDone } from '../../../ui/plans/notDone.ts';
+import { PlanError } from '../../../ui/plans/notDone.ts';
 import type { ApplyBlocker } from '../../../ui/plans/planGate.ts';
 import type { RunFollower } from '../../../ui/plans/runFollower.ts';
-import { runSentence } from '../../../ui/plans/runSection.ts';
+import { runResultText } from '../../../ui/plans/runSection.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { IntentDocument } from '../../intent/openIntent.ts';
@@ -40,7 +40,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
   if (!(await requestConfirmation(question))) return;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
-    throw new NotDone(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
+    throw new PlanError(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
   if (await reportIfRejected(open)) return;
   let follower: RunFollower;
   try {
@@ -54,7 +54,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
 
 /** Cancels the steps of a document's run that have not started yet. */
 export async function cancelRest(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const running = workbench.documents.sessions.filter(({ session }) => session.follower?.isOver === false);
+  const running = workbench.documents.sessions.filter(({ session }) => session.follower?.isFinished === false);
   const [only] = running;
   const open =
     argument === undefined && running.length === 1
@@ -62,9 +62,9 @@ export async function cancelRest(workbench: IntentWorkbench, argument: unknown):
       : await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToCancel());
   const follower = open?.session.follower;
   if (open === undefined) return;
-  if (follower == null || follower.isOver)
-    throw new NotDone(intentCommandMessages.nothingToCancel({ document: documentLabel(open) }));
-  await follower.cancelRest();
+  if (follower == null || follower.isFinished)
+    throw new PlanError(intentCommandMessages.nothingToCancel({ document: documentLabel(open) }));
+  await follower.cancelRemaining();
 }
 
 async function showRunProgress(
@@ -85,7 +85,7 @@ async function showRunProgress(
         cancel: () => {
           void workbench.pages.openPlan(open);
           follower
-            .cancelRest()
+            .cancelRemaining()
             .catch((error: unknown) =>
               showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError()),
             );
@@ -104,7 +104,7 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
   const items = follower.run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const current = items.find(({ status }) => status === 'running');
-  const { trouble, cancelling } = follower.snapshot();
+  const { failure: trouble, canceling: cancelling } = follower.snapshot();
   const parts = [
     extensionMessages.progressCount({ done: ended, total: items.length }),
     current === undefined ? null : changeLabel(current),
@@ -121,8 +121,8 @@ function progressOf(follower: RunFollower): { readonly words: string; readonly s
 async function showRunResult(workbench: IntentWorkbench, open: IntentDocument, follower: RunFollower): Promise<void> {
   const { run } = follower;
   if (run === null) return;
-  const text = `${documentLabel(open)}: ${runSentence(run)}`;
-  const hasSucceeded = isRunGood(run);
+  const text = `${documentLabel(open)}: ${runResultText(run)}`;
+  const hasSucceeded = isRunSuccessful(run);
   if (hasSucceeded && workbench.pages.isVisible(open)) return;
   const show = hasSucceeded ? showInfo : showWarning;
   const connectionId = open.session.subject()?.connection.id;

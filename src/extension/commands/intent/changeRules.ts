@@ -3,9 +3,9 @@ import type { IntentSettings, IntentSettingsPatch } from '../../../contract/inte
 import { actorName } from '../../../domain/text/actorName.ts';
 import {
   approvalRuleRows,
-  type RuleRow,
+  type ApprovalRuleRow,
   selfApprovalConfirmation,
-  ttlFault,
+  validateTtl,
 } from '../../../ui/approvals/approvalRules.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
@@ -44,7 +44,7 @@ export async function changeRules(views: ChangeViews): Promise<void> {
 }
 
 async function promptForChange(
-  rule: RuleRow['rule'],
+  rule: ApprovalRuleRow['rule'],
   settings: IntentSettings,
   connectionName: string,
 ): Promise<Change | undefined> {
@@ -64,7 +64,7 @@ async function promptForChange(
         title: intentCommandMessages.expiryTitle(),
         prompt: intentCommandMessages.expiryPrompt(),
         value: String(settings.intent_deletion_request_ttl_days ?? ''),
-        validateInput: ttlFault,
+        validateInput: validateTtl,
       });
       if (text === undefined) return undefined;
       const days = Number(text.trim());

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
@@ -25,7 +25,7 @@ export async function changeRun(
   try {
     await active.intent[`${change}Run`](runUuid);
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, active.setting.name));
+    throw new UserFacingError(formatIntentError(error, active.setting.name));
   }
   await poller.refresh();
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { changeGuestText, newIntentPlace, newIntentText } from '../../../ui/documents/newIntent.ts';
+import { changeGuestText, newIntentDefaults, newIntentText } from '../../../ui/documents/newIntent.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { IntentDocumentManager } from '../../intent/openIntents.ts';
@@ -12,7 +12,7 @@ export async function newDocument({ model }: Services, { documents }: IntentWork
   const clusterId = await pickClusterId(model, undefined, intentCommandMessages.selectClusterForDocument());
   if (clusterId === undefined && model.clusters().length > 0) return;
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
-  const text = newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry));
+  const text = newIntentText(newIntentDefaults(entry?.record.key ?? 'lab', entry));
   await documents.openNew(await unusedUri(documents), text, entry?.connection.id);
 }
 

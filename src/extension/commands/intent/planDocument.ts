@@ -21,7 +21,7 @@ export async function showPlan(workbench: IntentWorkbench, argument: unknown): P
 }
 
 async function makePlan({ session }: IntentDocument): Promise<void> {
-  const cluster = session.target()?.record.name ?? session.read.cluster;
+  const cluster = session.target()?.record.name ?? session.parsed.cluster;
   await withProgressNotification(
     cluster === null
       ? intentCommandMessages.planning()
@@ -33,7 +33,7 @@ async function makePlan({ session }: IntentDocument): Promise<void> {
           resolve();
         });
       });
-      await Promise.race([session.makePlan(), cancelled]);
+      await Promise.race([session.createPlan(), cancelled]);
     },
     { cancellable: true },
   );

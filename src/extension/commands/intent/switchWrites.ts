@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { writesConfirmation, writesPhrase } from '../../../ui/changes/applyConfirmation.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { enableWritesConfirmation, enableWritesPhrase } from '../../../ui/changes/applyConfirmation.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
@@ -21,10 +21,10 @@ export async function turnOnWrites(
   argument: unknown,
 ): Promise<void> {
   const chosen = await chooseCluster(services, argument, intentCommandMessages.selectClusterToEnableWrites());
-  if (chosen === undefined || !(await requestConfirmation(writesConfirmation(chosen.setting.name)))) return;
+  if (chosen === undefined || !(await requestConfirmation(enableWritesConfirmation(chosen.setting.name)))) return;
   await patchSettings(chosen, {
     netbox_to_proxmox_enabled: true,
-    netbox_to_proxmox_typed_confirmation: writesPhrase,
+    netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
     endpoints: [{ cluster: chosen.key, allow_writes: true }],
   });
   void showInfo(
@@ -88,6 +88,6 @@ async function patchSettings(
     // Refresh now, so that the next permission check does not use the old setting.
     await vscode.commands.executeCommand('proxbox.deletion.refresh');
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, setting.name));
+    throw new UserFacingError(formatIntentError(error, setting.name));
   }
 }

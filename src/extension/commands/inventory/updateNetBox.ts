@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { driftByCluster } from '../../../ui/netbox/clusterDrift.ts';
 import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../../ui/netbox/netboxRows.ts';
@@ -136,7 +136,7 @@ async function sendUpdate(views: NetBoxViews, snapshot: NetBoxSnapshot, request:
   try {
     await views.poller.update(snapshot.connectionId, request);
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, snapshot.connectionName));
+    throw new UserFacingError(formatIntentError(error, snapshot.connectionName));
   }
 }
 

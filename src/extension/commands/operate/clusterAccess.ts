@@ -31,7 +31,7 @@ export async function confirmOnCluster<Button extends string>(
     title: question.title,
     prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
     expected,
-    mistake: operationCommandMessages.clusterNameMismatch(),
+    mismatchMessage: operationCommandMessages.clusterNameMismatch(),
   });
   return isConfirmed ? chosen : undefined;
 }
@@ -66,7 +66,7 @@ export async function checkClusterAccess(
   const rejection = findRejection();
   if (rejection !== null) {
     const choice = await showWarning(
-      operationCommandMessages.notPossible({ operation: title, reason: rejection.sentence }),
+      operationCommandMessages.notPossible({ operation: title, reason: rejection.text }),
       ...(rejection.remedy === null ? [] : [extensionMessages.turnOnWrites()]),
     );
     if (choice === undefined) return null;

@@ -1,4 +1,4 @@
-import { offSentences } from '../../../ui/operations/offWords.ts';
+import { disabledReasons } from '../../../ui/operations/offWords.ts';
 import { showWarning } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';
@@ -6,6 +6,6 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Shows which actions are currently unavailable for a row, and why. */
 export async function explainUnavailable({ model }: Services, argument: unknown): Promise<void> {
-  const sentences = offSentences(model, knownRecordId(model, argument) ?? '');
+  const sentences = disabledReasons(model, knownRecordId(model, argument) ?? '');
   await showWarning(sentences.length === 0 ? operationCommandMessages.availableAgain() : sentences.join(' '));
 }

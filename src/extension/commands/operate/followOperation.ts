@@ -4,8 +4,8 @@ import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
-import { operatedSentence } from '../../../ui/changes/operateWords.ts';
-import { isItemEnded, isRunGood, waitingMessage } from '../../../ui/changes/runStates.ts';
+import { operationResultText } from '../../../ui/changes/operateWords.ts';
+import { isItemEnded, isRunSuccessful, waitingMessage } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import { RunFollower } from '../../../ui/plans/runFollower.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
@@ -53,7 +53,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
     port,
     clock: systemClock,
     clockOffsetMs: views.services.model.clockOffsetMs(connection.id),
-    first,
+    initialRun: first,
   });
   void views.poller.refresh();
   const task = () => taskOfRun(connection.id, follower.run);
@@ -65,16 +65,16 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
       progress: {
         read: () => progressOf(follower),
         onDidChange: follower.onDidChange,
-        ...(request.isCancellable ? { cancel: () => void follower.cancelRest() } : {}),
+        ...(request.isCancellable ? { cancel: () => void follower.cancelRemaining() } : {}),
       },
     });
     void views.poller.refresh();
     const { run } = follower;
     if (watched !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();
-    const text = operatedSentence(run, `${doing} ${targetLabel}`);
+    const text = operationResultText(run, `${doing} ${targetLabel}`);
     if ((await request.report?.(run, text)) === true) return;
-    const choice = isRunGood(run)
+    const choice = isRunSuccessful(run)
       ? await showInfo(text)
       : await showWarning(text, ...(address === null ? [] : [extensionMessages.openTaskLog()]));
     if (choice !== undefined) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);

@@ -3,11 +3,11 @@ import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { haMeaning, moveStops } from '../../../ui/operations/haMeaning.ts';
+import { haImpact, migrationDowntime } from '../../../ui/operations/haMeaning.ts';
 import { missingGuest } from '../../../ui/operations/missingGuest.ts';
-import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
+import { operationConfirmation } from '../../../ui/operations/operateConfirmation.ts';
 import { type GuestRowOperation, inapplicableReason, isHaOperation } from '../../../ui/operations/operateGate.ts';
 import { inRunOrder } from '../../../ui/operations/runOrder.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
@@ -94,12 +94,12 @@ async function runOnCluster(
     prompt === undefined ? {} : await runPrompt(() => prompt(active, [only, ...others]), connection.name);
   if (options === undefined) return;
   const effects = isHa
-    ? haMeaning(model, clusterId, { verb, guests, options }, systemClock.now())
+    ? haImpact(model, clusterId, { verb, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
       verb === 'migrate'
-      ? { stops: moveStops('migrate_with_ha', guests) }
+      ? { stops: migrationDowntime('migrate_with_ha', guests) }
       : {};
-  const question = operateConfirmation(verb, guests, name, getProtection(clusterId), effects);
+  const question = operationConfirmation(verb, guests, name, getProtection(clusterId), effects);
   const steps = subjects.map((subject) => ({ ...subject, options }));
   if (question !== null) {
     await preflightSteps(access, title, steps);
@@ -144,6 +144,6 @@ async function runPrompt<T>(prompt: () => Promise<T>, connectionName: string): P
   try {
     return await prompt();
   } catch (error) {
-    throw error instanceof UserFacingError ? error : new UserFacingError(intentSentence(error, connectionName));
+    throw error instanceof UserFacingError ? error : new UserFacingError(formatIntentError(error, connectionName));
   }
 }

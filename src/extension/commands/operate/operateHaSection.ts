@@ -5,17 +5,17 @@ import type { HaGroupOperation, HaRuleOperation } from '../../../contract/operat
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
-import { type HaChange, outlookOf } from '../../../ui/operations/haOutlook.ts';
+import { type HaChange, previewHaChange } from '../../../ui/operations/haOutlook.ts';
 import {
-  draftOfGroup,
-  draftOfRule,
+  groupToDraft,
+  ruleToDraft,
   type GroupDraft,
-  groupOfDraft,
+  draftToGroup,
   groupOptions,
   nodesText,
   type RuleDraft,
   ruleKinds,
-  ruleOfDraft,
+  draftToRule,
   ruleOptions,
 } from '../../../ui/operations/haSections.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
@@ -69,7 +69,7 @@ export async function runHaRuleOperation(
   const toSection = (name: string, draft: RuleDraft): Section => ({
     name,
     options: { ...ruleOptions(draft, digest) },
-    change: { rule: { name, record: ruleOfDraft(draft, cluster.key, name) } },
+    change: { rule: { name, record: draftToRule(draft, cluster.key, name) } },
   });
   if (verb === 'create_ha_rule') {
     const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, all));
@@ -87,7 +87,7 @@ export async function runHaRuleOperation(
     await sendSection(views, clusterId, verb, section);
     return;
   }
-  const current = draftOfRule(rule);
+  const current = ruleToDraft(rule);
   if (current === null)
     throw new UserFacingError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
   const draft = await promptForRuleChange(views, clusterId, current);
@@ -170,7 +170,7 @@ export async function runHaGroupOperation(views: ChangeViews, verb: HaGroupOpera
   const toSection = (name: string, draft: GroupDraft): Section => ({
     name,
     options: { ...groupOptions(draft, digest) },
-    change: { group: { name, record: groupOfDraft(draft, cluster.key, name) } },
+    change: { group: { name, record: draftToGroup(draft, cluster.key, name) } },
   });
   if (verb === 'create_ha_group') {
     const nodes = await promptForNodes(model, clusterId, haCommandMessages.selectGroupNodes());
@@ -193,7 +193,7 @@ export async function runHaGroupOperation(views: ChangeViews, verb: HaGroupOpera
     await sendSection(views, clusterId, verb, section);
     return;
   }
-  const current = draftOfGroup(group);
+  const current = groupToDraft(group);
   if (current === null)
     throw new UserFacingError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
   const draft = await promptForGroupChange(views, clusterId, current);
@@ -260,7 +260,7 @@ async function sendSection(
   const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;
-  const { lines } = outlookOf(model, clusterId, change, systemClock.now());
+  const { lines } = previewHaChange(model, clusterId, change, systemClock.now());
   const clusterName = plainText(clusterDisplayName(model, entry), 60);
   const confirmation = confirmations[verb];
   const target = confirmation.label({ name: plainText(name, 60) });

@@ -4,10 +4,10 @@ import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeOperation } from '../../../contract/operate/nodeVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../domain/text/verbWords.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { drainLines, drainSteps, leftoverLines, undecidedSteps } from '../../../ui/operations/drainWords.ts';
-import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
+import { drainLines, drainSteps, remainingGuestLines, undecidedSteps } from '../../../ui/operations/drainWords.ts';
+import { nodeShutdownLines } from '../../../ui/operations/nodeOffWords.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
 import { requestConfirmation } from '../../intent/typedConfirmation.ts';
 import { showModal, showWarning } from '../../messages.ts';
@@ -80,13 +80,13 @@ export async function runNodeOperation(
   const nodes = [...new Set([node, ...others])];
   if (stops !== null) {
     await preflightSteps(chosen, title, [{ verb, node, options: {} }]);
-    const effects = nodeOffLines(views.services.model, clusterId, node, verb);
+    const effects = nodeShutdownLines(views.services.model, clusterId, node, verb);
     const isConfirmed = await requestConfirmation({
       kind: 'typed',
       title: `${title} ${node}`,
       prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
       expected: node,
-      mistake: operationCommandMessages.nodeNameMismatch(),
+      mismatchMessage: operationCommandMessages.nodeNameMismatch(),
     });
     if (!isConfirmed) return;
   }
@@ -115,7 +115,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId, active } = chosen;
   const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
-    throw new UserFacingError(intentSentence(error, connection.name));
+    throw new UserFacingError(formatIntentError(error, connection.name));
   });
   if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
   await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
@@ -141,7 +141,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     title: operationCommandMessages.drainTitle({ node }),
     prompt: operationCommandMessages.typeNodeName({ node }),
     expected: node,
-    mistake: operationCommandMessages.nodeNameMismatch(),
+    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
   });
   if (!isConfirmed) return;
   await startAndTrackRun(views, {
@@ -154,7 +154,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     isCancellable: true,
     drainNode: plan.node,
     async report(run, summary) {
-      const lines = leftoverLines(plan, run);
+      const lines = remainingGuestLines(plan, run);
       if (lines.length === 0) return false;
       const nodeId = views.services.model.nodeId(clusterId, node);
       await offerRetry(

@@ -5,13 +5,13 @@ import type { HaResource } from '../../../contract/model/placement.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { taskAddressOf } from '../../../domain/model/taskAddress.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
+import { operationConfirmation } from '../../../ui/operations/operateConfirmation.ts';
 import {
   type FailedResource,
   failedTask,
-  nothingToRecover,
+  nothingToRecoverText,
   recoverLines,
   recoverSteps,
 } from '../../../ui/operations/recoverWords.ts';
@@ -49,14 +49,14 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
     .flatMap((id) => findResourceInError(model, id) ?? []);
   const [first] = found;
   if (first === undefined || clusterId === undefined)
-    throw new UserFacingError(nothingToRecover(guestIds.flatMap((id) => model.resource(id) ?? [])));
+    throw new UserFacingError(nothingToRecoverText(guestIds.flatMap((id) => model.resource(id) ?? [])));
   const access = await checkClusterAccess(views, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
   const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
   await preflightSteps(access, haCommandMessages.recover(), disabling);
   const failed = await fetchFailureDetails(access, found).catch((error: unknown) => {
-    throw new UserFacingError(intentSentence(error, connection.name));
+    throw new UserFacingError(formatIntentError(error, connection.name));
   });
   const targetLabel =
     found.length === 1
@@ -99,7 +99,7 @@ async function confirmShutdown(views: ChangeViews, clusterId: string, found: rea
   const level = getProtection(clusterId);
   const running = found.map(({ guest }) => guest).filter(({ status }) => status === 'running');
   if (running.length === 0 || level !== 'protected' || entry === undefined) return true;
-  const question = operateConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
+  const question = operationConfirmation('shutdown', running, clusterDisplayName(model, entry), level);
   return question === null || requestConfirmation(question);
 }
 

@@ -1,7 +1,7 @@
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
 import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnWords.ts';
 import type { ChangeViews } from '../../deletion/writeViews.ts';
@@ -109,7 +109,7 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
       if (before === null) break;
     }
   } catch (error) {
-    throw new UserFacingError(intentSentence(error, connection.name));
+    throw new UserFacingError(formatIntentError(error, connection.name));
   }
   return runs;
 }

@@ -5,8 +5,8 @@ import type { EventsFilter } from '../../../client/timelineClient.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
-import { chosenConnections } from '../../../ui/timeline/feedSources.ts';
-import { rangeMs, type TimelineChoice, timelineChoiceSchema } from '../../../ui/timeline/timelineChoice.ts';
+import { selectedConnections } from '../../../ui/timeline/feedSources.ts';
+import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../../ui/timeline/timelineChoice.ts';
 import { showQuickPick } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
@@ -20,11 +20,11 @@ import { saveExport } from '../saveExport.ts';
  */
 export async function exportTimeline(services: Services, argument: unknown): Promise<void> {
   const { model } = services;
-  const pageChoice = timelineChoiceSchema.safeParse(argument);
+  const pageChoice = timelineFilterSchema.safeParse(argument);
   const choice = pageChoice.success ? pageChoice.data : await wholeCluster(services, argument);
   if (choice === null) return;
   if (choice.kinds.length === 0) throw new UserFacingError(editorCommandMessages.noEventTypes());
-  const chosen = chosenConnections(model, choice);
+  const chosen = selectedConnections(model, choice);
   const picked =
     chosen.length < 2
       ? chosen[0]
@@ -47,7 +47,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
   });
 
   function filterOf(): EventsFilter {
-    const { guest, kinds, range } = choice as TimelineChoice;
+    const { guest, kinds, range } = choice as TimelineFilter;
     const sinceMs = systemClock.now() - model.clockOffsetMs(connection.id) - rangeMs[range];
     return {
       ...(cluster === null ? {} : { cluster }),
@@ -59,7 +59,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
   }
 }
 
-async function wholeCluster({ model }: Services, argument: unknown): Promise<TimelineChoice | null> {
+async function wholeCluster({ model }: Services, argument: unknown): Promise<TimelineFilter | null> {
   const cluster = await pickClusterId(model, argument, editorCommandMessages.selectTimelineCluster());
   return cluster === undefined ? null : { cluster, guest: null, kinds: [...fleetEventKinds], range: 'month' };
 }

@@ -1,4 +1,4 @@
-import { aboutTimeline } from '../../../ui/timeline/timelinePage.ts';
+import { timelinePageKey } from '../../../ui/timeline/timelinePage.ts';
 import type { Services } from '../../services.ts';
 import type { PageManager } from '../../webviews/consolePages.ts';
 import { knownRecordId } from '../knownRecord.ts';
@@ -12,5 +12,5 @@ export async function openTimeline(
   const id = knownRecordId(model, argument);
   const clusterId = id === null ? undefined : model.clusterIdOf(id);
   const vmid = id === null ? null : (model.guest(id)?.vmid ?? model.resource(id)?.vmid ?? null);
-  await pages.open('proxbox.timeline', aboutTimeline(clusterId ?? null, vmid));
+  await pages.open('proxbox.timeline', timelinePageKey(clusterId ?? null, vmid));
 }

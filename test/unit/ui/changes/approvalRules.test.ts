@@ -4,7 +4,7 @@ import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import {
   approvalRuleRows,
   selfApprovalConfirmation,
-  ttlFault,
+  validateTtl,
 } from '../../../../src/ui/approvals/approvalRules.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 
@@ -29,9 +29,9 @@ describe('approval settings', () => {
 
   it('accepts only the lifetimes that the server accepts', () => {
     for (const text of ['0', '366', '1.5', '7 days', '', '-1', '1e2', 'NaN'])
-      assert.equal(ttlFault(text), approvalViewMessages.invalidTtl({ max: 365 }), text);
+      assert.equal(validateTtl(text), approvalViewMessages.invalidTtl({ max: 365 }), text);
     for (const text of ['1', ' 7 ', '365']) {
-      assert.equal(ttlFault(text), null);
+      assert.equal(validateTtl(text), null);
       assert.ok(
         intentSettingsPatchSchema.safeParse({ intent_deletion_request_ttl_days: Number(text) }).success,
       );

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { completionsAt, hoverAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
+import { completionsAt, hoverAt, type CompletionSource } from '../../../../src/ui/documents/assist.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 
 const schema = intentJsonSchema();
-const facts: IntentFacts = {
+const facts: CompletionSource = {
   clusters: () => [
     { value: 'lab', detail: '3 nodes' },
     { value: 'prod', detail: '5 nodes' },
@@ -21,11 +21,11 @@ const facts: IntentFacts = {
 };
 
 /** Returns the completion labels at the position marked with "|". */
-function offers(marked: string, language: 'yaml' | 'json' = 'yaml'): string[] {
-  return found(marked, language).map(({ label }) => label);
+function labelsAt(marked: string, language: 'yaml' | 'json' = 'yaml'): string[] {
+  return completionsFor(marked, language).map(({ label }) => label);
 }
 
-function found(marked: string, language: 'yaml' | 'json' = 'yaml') {
+function completionsFor(marked: string, language: 'yaml' | 'json' = 'yaml') {
   const offset = marked.indexOf('|');
   return completionsAt(marked.replace('|', ''), language, offset, schema, facts);
 }
@@ -34,21 +34,21 @@ const head = 'version: 1\ncluster: lab\nguests:\n';
 
 describe('completion in an intent document', () => {
   it('suggests the top-level keys that are missing', () => {
-    assert.deepEqual(offers('|'), ['version', 'cluster', 'guests']);
-    assert.deepEqual(offers('version: 1\nc|\n'), ['cluster', 'guests']);
+    assert.deepEqual(labelsAt('|'), ['version', 'cluster', 'guests']);
+    assert.deepEqual(labelsAt('version: 1\nc|\n'), ['cluster', 'guests']);
   });
 
   it("suggests the keys of the entry's operation", () => {
-    const keys = offers(`${head}  - op: delete\n    |\n`);
+    const keys = labelsAt(`${head}  - op: delete\n    |\n`);
     assert.deepEqual([...keys].sort(), ['kind', 'node', 'reason', 'vmid']);
-    assert.ok(offers(`${head}  - op: create\n    kind: qemu\n    |\n`).includes('template_vmid'));
-    assert.ok(!offers(`${head}  - op: update\n    kind: qemu\n    |\n`).includes('template_vmid'));
+    assert.ok(labelsAt(`${head}  - op: create\n    kind: qemu\n    |\n`).includes('template_vmid'));
+    assert.ok(!labelsAt(`${head}  - op: update\n    kind: qemu\n    |\n`).includes('template_vmid'));
   });
 
   it('suggests keys after a dash and within a word', () => {
-    assert.ok(offers(`${head}  - |`).includes('op'));
-    assert.ok(offers(`${head}  -|`).includes('op'));
-    const [first] = found(`${head}  - op: create\n    me|m\n    kind: lxc\n`).filter(
+    assert.ok(labelsAt(`${head}  - |`).includes('op'));
+    assert.ok(labelsAt(`${head}  -|`).includes('op'));
+    const [first] = completionsFor(`${head}  - op: create\n    me|m\n    kind: lxc\n`).filter(
       ({ label }) => label === 'memory_mib',
     );
     assert.equal(first?.insert, 'memory_mib: $0');
@@ -56,35 +56,35 @@ describe('completion in an intent document', () => {
   });
 
   it('suggests keys in nested lists and mappings', () => {
-    assert.deepEqual(offers(`${head}  - op: create\n    cloud_init:\n      network:\n        g|\n`), [
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    cloud_init:\n      network:\n        g|\n`), [
       'ipconfig0',
       'ip',
       'cidr',
       'gw',
       'gateway',
     ]);
-    assert.deepEqual(offers(`${head}  - op: create\n    disks:\n      - |\n`), ['key', 'size_gib', 'value']);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    disks:\n      - |\n`), ['key', 'size_gib', 'value']);
   });
 
   it('suggests enum and boolean values', () => {
-    assert.deepEqual(offers(`${head}  - op: |\n`), ['create', 'update', 'delete']);
-    assert.deepEqual(offers(`${head}  - op: create\n    kind: q|\n`), ['qemu', 'lxc']);
-    assert.deepEqual(offers(`${head}  - op: create\n    onboot: |\n`), ['true', 'false']);
+    assert.deepEqual(labelsAt(`${head}  - op: |\n`), ['create', 'update', 'delete']);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    kind: q|\n`), ['qemu', 'lxc']);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    onboot: |\n`), ['true', 'false']);
   });
 
   it('suggests known clusters, nodes and guests', () => {
-    assert.deepEqual(offers('version: 1\ncluster: |\n'), ['lab', 'prod']);
-    assert.deepEqual(offers(`${head}  - op: create\n    node: |\n`), ['pve1']);
-    assert.deepEqual(offers(`${head}  - op: update\n    vmid: |\n`), ['105']);
-    assert.deepEqual(offers(`${head}  - op: create\n    vmid: |\n`), []);
-    assert.deepEqual(offers(`${head}  - op: create\n    template_vmid: 9|\n`), ['9000']);
-    assert.deepEqual(offers('{"version": 1, "cluster": "|"}', 'json'), ['lab', 'prod']);
-    assert.equal(found('{"version": 1, "cluster": "|"}', 'json')[0]?.insert, '"lab"');
+    assert.deepEqual(labelsAt('version: 1\ncluster: |\n'), ['lab', 'prod']);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    node: |\n`), ['pve1']);
+    assert.deepEqual(labelsAt(`${head}  - op: update\n    vmid: |\n`), ['105']);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    vmid: |\n`), []);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    template_vmid: 9|\n`), ['9000']);
+    assert.deepEqual(labelsAt('{"version": 1, "cluster": "|"}', 'json'), ['lab', 'prod']);
+    assert.equal(completionsFor('{"version": 1, "cluster": "|"}', 'json')[0]?.insert, '"lab"');
   });
 
   it('suggests nothing in comments and free text', () => {
-    assert.deepEqual(offers(`${head}  # o|\n`), []);
-    assert.deepEqual(offers(`${head}  - op: create\n    description: some wo|\n`), []);
+    assert.deepEqual(labelsAt(`${head}  # o|\n`), []);
+    assert.deepEqual(labelsAt(`${head}  - op: create\n    description: some wo|\n`), []);
   });
 });
 

@@ -108,30 +108,30 @@ describe('ChangesPoller', () => {
   });
 
   it('polls once more when a refresh is requested during a poll', async () => {
-    const answers: ((me: Me) => void)[] = [];
-    server.me = () => new Promise((resolve) => answers.push(resolve));
+    const resolvers: ((me: Me) => void)[] = [];
+    server.me = () => new Promise((resolve) => resolvers.push(resolve));
     const before = poller.refresh();
     const after = [poller.refresh(), poller.refresh()];
-    answers[0]?.(meWith({ actor: 'before' }));
+    resolvers[0]?.(meWith({ actor: 'before' }));
     await before;
     assert.equal(poller.snapshot('api')?.me?.actor, 'before');
     await settle();
-    answers[1]?.(meWith({ actor: 'after' }));
+    resolvers[1]?.(meWith({ actor: 'after' }));
     await Promise.all(after);
     assert.equal(poller.snapshot('api')?.me?.actor, 'after');
     assert.equal(server.requestCount, 2);
   });
 
   it('discards the previous identity even if the next poll fails', async () => {
-    let answer: (me: Me) => void = () => undefined;
+    let respond: (me: Me) => void = () => undefined;
     server.me = () =>
       new Promise((resolve) => {
-        answer = resolve;
+        respond = resolve;
       });
     const poll = poller.refresh();
     const changed = poller.identityChanged('api');
     server.me = () => Promise.reject(new ServerRejectionError(401, null, 'This key is revoked.'));
-    answer(meWith({ actor: 'mira' }));
+    respond(meWith({ actor: 'mira' }));
     await Promise.all([poll, changed]);
     const snapshot = poller.snapshot('api');
     assert.equal(snapshot?.me, null);

@@ -13,7 +13,7 @@ import {
   approvalBlocker,
   executeConfirmation,
 } from '../../../../src/ui/approvals/deletionConfirmations.ts';
-import { type DeletionFacts, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
+import { type DeletionPageInput, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
 import { requestPageMessages } from '../../../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
@@ -47,7 +47,7 @@ function firstLineOf(content: PageContent, title: string): string {
 const compared = (fields: Record<string, unknown>): DeletionComparison =>
   deletionComparisonSchema.parse({ message: 'Said by the server.', changes: [], ...fields });
 
-const page = (fields: Partial<DeletionFacts> = {}) =>
+const page = (fields: Partial<DeletionPageInput> = {}) =>
   deletionContent({
     requestId: 42,
     request: requestWith(),
@@ -290,7 +290,7 @@ describe('the page of an approval request', () => {
   });
 
   it('offers to shut down a running guest before it is destroyed', () => {
-    const offers = (fields: Partial<DeletionFacts>) =>
+    const offers = (fields: Partial<DeletionPageInput>) =>
       operationButton('shutdown', []).label in decisions(page(fields));
     const runningGuest = 'guest:c.prod/105';
     assert.ok(offers({ runningGuest }));
@@ -322,10 +322,10 @@ describe('confirmations of an approval request', () => {
       description: null,
       with_memory: false,
     };
-    const back = executeConfirmation(requestWith({ action: 'rollback', snapshot }), nowMs);
-    assert.ok(back.kind === 'typed');
+    const rollback = executeConfirmation(requestWith({ action: 'rollback', snapshot }), nowMs);
+    assert.ok(rollback.kind === 'typed');
     const subject = rollbackRequestMessages.command({ guest });
-    assert.equal(back.title, changeTextMessages.withSnapshot({ subject, snapshot: 'before-upgrade' }));
-    assert.match(back.prompt, messagePattern(requestStateMessages.rollbackLoss, { age: '2h' }));
+    assert.equal(rollback.title, changeTextMessages.withSnapshot({ subject, snapshot: 'before-upgrade' }));
+    assert.match(rollback.prompt, messagePattern(requestStateMessages.rollbackLoss, { age: '2h' }));
   });
 });

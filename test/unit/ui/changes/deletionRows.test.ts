@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { badgeText, decisionsWaiting, deletionRows } from '../../../../src/ui/approvals/deletionRows.ts';
+import { badgeText, pendingDecisionCount, deletionRows } from '../../../../src/ui/approvals/deletionRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
@@ -79,7 +79,7 @@ describe('the rows of the Approvals view', () => {
       snapshotWith({ requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, may: null })] }),
       snapshotWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
     ];
-    assert.equal(decisionsWaiting(snapshots), 1);
+    assert.equal(pendingDecisionCount(snapshots), 1);
     assert.equal(
       badgeText(snapshots),
       `${approvalViewMessages.badge({ count: 1 })}; ${approvalViewMessages.serverUnavailable({ connection: 'lab' })}`,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
-import { completionsAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
+import { completionsAt, type CompletionSource } from '../../../../src/ui/documents/assist.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 import { newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
-import { planFindings } from '../../../../src/ui/plans/planFindings.ts';
+import { parseIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { planDiagnostics } from '../../../../src/ui/plans/planFindings.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -16,7 +16,7 @@ const document = (...guest: string[]): string =>
     'guests:',
     ...guest.map((line, index) => (index === 0 ? `  - ${line}` : `    ${line}`)),
   ].join('\n');
-const messages = (text: string): string[] => readIntent(text, 'yaml').findings.map(({ message }) => message);
+const messages = (text: string): string[] => parseIntent(text, 'yaml').findings.map(({ message }) => message);
 
 describe('editing help for an intent document', () => {
   it('requires a node only for a new guest', () => {
@@ -44,7 +44,7 @@ describe('editing help for an intent document', () => {
 
   it("offers the guest's actual node as a quick fix", () => {
     const text = document('op: update', 'kind: qemu', 'vmid: 105', 'node: pve1', 'cores: 2');
-    const read = readIntent(text, 'yaml');
+    const read = parseIntent(text, 'yaml');
     assert.ok(read.document);
     const plan = planReplySchema.parse({
       permitted: false,
@@ -62,7 +62,7 @@ describe('editing help for an intent document', () => {
         },
       ],
     });
-    const [finding] = planFindings({ plan, guests: read.document.guests }, read.source);
+    const [finding] = planDiagnostics({ plan, guests: read.document.guests }, read.source);
     assert.deepEqual(finding?.fix, {
       title: planPageMessages.quickFix({ field: 'node', value: 'pve2' }),
       text: 'pve2',
@@ -71,7 +71,7 @@ describe('editing help for an intent document', () => {
   });
 
   it("suggests only VMIDs of the entry's kind", () => {
-    const facts: IntentFacts = {
+    const facts: CompletionSource = {
       clusters: () => [],
       nodes: () => [],
       guests: () => [
@@ -79,14 +79,14 @@ describe('editing help for an intent document', () => {
         { value: '201', detail: 'dns · pve2', kind: 'lxc', template: false },
       ],
     };
-    const offers = (kind: string): string[] => {
+    const completions = (kind: string): string[] => {
       const text = document('op: delete', `kind: ${kind}`, 'vmid: ');
       return completionsAt(text, 'yaml', text.length, intentJsonSchema(), facts).map(
         ({ label, detail }) => `${label} ${detail}`,
       );
     };
-    assert.deepEqual(offers('qemu'), ['105 db-01 · pve1']);
-    assert.deepEqual(offers('lxc'), ['201 dns · pve2']);
+    assert.deepEqual(completions('qemu'), ['105 db-01 · pve1']);
+    assert.deepEqual(completions('lxc'), ['201 dns · pve2']);
   });
 
   it('starts a new document with examples that are valid when uncommented', () => {
@@ -104,7 +104,7 @@ describe('editing help for an intent document', () => {
       .split('\n')
       .map((line) => (/^ {2}# ( |-)/.test(line) ? line.replace('# ', '') : line))
       .join('\n');
-    const { findings, document: read } = readIntent(whole, 'yaml');
+    const { findings, document: read } = parseIntent(whole, 'yaml');
     assert.deepEqual(findings, []);
     assert.deepEqual(
       read?.guests.map(({ op, kind, vmid }) => [op, kind, vmid]),

@@ -7,7 +7,7 @@ import { IntentRejectedError } from '../../../../src/ui/changes/intentPort.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { applyBlockerMessages } from '../../../../src/ui/plans/applyBlockerMessages.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
-import { runSentence } from '../../../../src/ui/plans/runSection.ts';
+import { runResultText } from '../../../../src/ui/plans/runSection.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildCluster, buildFleet, buildGuest, FakeConnection } from '../../../support/fleetBuilders.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
@@ -31,7 +31,7 @@ describe('IntentSession', () => {
 
   it('plans the guests in document order and enables Apply', async () => {
     assert.deepEqual(blockerCodes(), ['notPlanned']);
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.deepEqual(blockerCodes(), []);
     const [asked] = opened.port.planned as { cluster: string; diffs: { op: string }[] }[];
     assert.equal(asked?.cluster, 'prod');
@@ -59,7 +59,7 @@ describe('IntentSession', () => {
       { id: 'demo', name: 'Demo', kind: 'demo', tls: null, connection: new FakeConnection(buildFleet()) },
     ]);
     session.chooseConnection('demo');
-    await session.makePlan();
+    await session.createPlan();
     const name = `prod (${labelMessages.demoCluster()})`;
     assert.equal(page().subtitle, `shop.proxbox-intent.yaml → ${name}`);
     const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.subjectName() ?? '');
@@ -71,7 +71,7 @@ describe('IntentSession', () => {
   });
 
   it('updates the line numbers of its rows after an edit', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.session.setText(`# a word\n${documentText}`);
     const lines = page()
       .groups.flatMap(({ rows }) => rows)
@@ -87,7 +87,7 @@ describe('IntentSession', () => {
   it("shows an update's changes next to its warning", async () => {
     const warned = { verdict: 'warning', message: 'At its next start.' };
     opened.port.planReply = buildPlan({ verdicts: [wireVerdict(1, 'update', 101, warned)] });
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     const row = page().groups[0]?.rows[0];
     assert.deepEqual([row?.summary, row?.notes], ['At its next start.', ['memory 2048 → 4096']]);
   });
@@ -111,8 +111,8 @@ describe('IntentSession', () => {
         }),
       ],
     });
-    await opened.session.makePlan();
-    assert.deepEqual(page().apply?.off, applyBlockerMessages.blockedChanges({ count: 1 }));
+    await opened.session.createPlan();
+    assert.deepEqual(page().apply?.disabledReason, applyBlockerMessages.blockedChanges({ count: 1 }));
     assert.equal(page().groups[0]?.id, 'blocked');
     const findings = opened.session.findings();
     assert.deepEqual(
@@ -131,7 +131,7 @@ describe('IntentSession', () => {
   });
 
   it('keeps showing the last valid plan while the document has an error', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.session.setText(documentText.replace('vmid: 140', 'vmid 140'));
     assert.deepEqual(blockerCodes(), ['documentErrors']);
     assert.equal(page().header.freshness.code, planPageMessages.lastValidPlan.code);
@@ -140,7 +140,7 @@ describe('IntentSession', () => {
       page().header.banners[0]?.why ?? '',
       messagePattern(planPageMessages.errorAtLine, { line: 6 }),
     );
-    assert.equal(page().planAgain?.off, applyBlockerMessages.documentErrors());
+    assert.equal(page().planAgain?.disabledReason, applyBlockerMessages.documentErrors());
     opened.session.setText(documentText);
     assert.deepEqual(blockerCodes(), []);
   });
@@ -152,7 +152,7 @@ describe('IntentSession', () => {
         wireVerdict(1, 'update', 101),
       ],
     });
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.equal(opened.session.findings().length, 1);
     opened.session.setText(documentText.replace('name: web-4', 'name: web-5'));
     assert.deepEqual(blockerCodes(), ['documentChanged']);
@@ -160,7 +160,7 @@ describe('IntentSession', () => {
   });
 
   it("expires after the plan's lifetime, regardless of the server's clock", async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await opened.clock.advance(299_000);
     assert.ok(!blockerCodes().includes('expired'));
     let reported = 0;
@@ -174,7 +174,7 @@ describe('IntentSession', () => {
   });
 
   it('reports a guest that has changed since the plan was created', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.connection.change({ guests: [buildGuest(101, { node: 'pve3' })] }, [], opened.clock.now());
     await opened.clock.advance(250);
     assert.deepEqual(blockerCodes(), ['clusterChanged']);
@@ -190,7 +190,7 @@ describe('IntentSession', () => {
   });
 
   it('disables Apply without workspace trust, quorum, write access or a known quorum state', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.window.trusted = false;
     assert.deepEqual(blockerCodes(), ['restrictedMode']);
     await assert.rejects(opened.session.apply(), messagePattern(applyBlockerMessages.restrictedModeText));
@@ -213,13 +213,13 @@ describe('IntentSession', () => {
       permitted: false,
       blockers: [{ code: 'writes_disabled', message: 'Writing is switched off on this server.' }],
     });
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.deepEqual(blockerCodes(), ['writesDisabled']);
     assert.deepEqual(page().header.banners[0]?.buttons, [
       { label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: 'cluster:c0.prod' } },
     ]);
     opened.port.planReply = buildPlan({ quorum: { quorate: null, votes: null, needed: null } });
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.deepEqual(blockerCodes(), ['quorumUnknown']);
     assert.equal(opened.port.applied.length, 0);
   });
@@ -235,7 +235,7 @@ describe('IntentSession', () => {
       [wireVerdict(0, 'delete', 105, { no_change: true }), applyBlockerMessages.deletionRequestedText()],
     ] as const) {
       opened.port.planReply = buildPlan({ verdicts: [verdict] });
-      await opened.session.makePlan();
+      await opened.session.createPlan();
       assert.deepEqual(blockerCodes(), ['noChanges']);
       assert.equal(opened.session.blockers()[0]?.sentence, sentence);
     }
@@ -247,15 +247,15 @@ describe('IntentSession', () => {
   });
 
   it("disables Apply when the cluster's data is stale", async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await opened.clock.advance(120_000);
     assert.ok(blockerCodes().includes('stale'));
   });
 
   it('keeps the plan and shows the error when planning again fails', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.port.planReply = new Error('prod: no answer within 5 s. Try again.');
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
     assert.match(page().header.banners[0]?.why ?? '', /no answer within 5 s/);
   });
@@ -266,13 +266,13 @@ describe('IntentSession', () => {
       opened.session.findings()[0]?.message ?? '',
       messagePattern(applyBlockerMessages.unknownCluster, { cluster: 'prdo', clusters: 'prod' }),
     );
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.equal(opened.port.planned.length, 0);
     assert.equal(page().header.freshness.tone, 'fail');
   });
 
   it('applies the plan once and follows the run to its end', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     const follower = await opened.session.apply();
     assert.deepEqual(
       opened.port.applied.map(({ runUuid, planHash, diffs }) => [runUuid, planHash, diffs.length]),
@@ -310,7 +310,7 @@ describe('IntentSession', () => {
     );
     assert.deepEqual(blockerCodes(), ['alreadyApplied']);
     assert.equal(
-      runSentence(
+      runResultText(
         buildRun(['failed', 'outcome_unknown', 'cancelled'], { state: 'done', overall: 'partial' }),
       ),
       [
@@ -320,12 +320,12 @@ describe('IntentSession', () => {
         runStateMessages.stepsCanceled({ count: 1 }),
       ].join(' '),
     );
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     assert.equal(page().run, null);
   });
 
   it("keeps showing the plan's cluster after the document names another", async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.session.setText(documentText.replace('cluster: prod', 'cluster: lab'));
     assert.equal(page().subtitle, 'shop.proxbox-intent.yaml → prod');
     opened.session.setText(documentText);
@@ -337,7 +337,7 @@ describe('IntentSession', () => {
   });
 
   it('blocks planning and applying while a plan is being submitted', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     const { port, session } = opened;
     let takeOver: () => void = () => undefined;
     const send = port.apply.bind(port);
@@ -350,10 +350,10 @@ describe('IntentSession', () => {
     const applying = session.apply();
     await settle();
     assert.equal(page().header.freshness.code, planPageMessages.submitting.code);
-    assert.equal(page().planAgain?.off, planPageMessages.submitting());
-    assert.equal(session.runPlace?.runUuid, 'run-1', 'the run can be found after a reload');
+    assert.equal(page().planAgain?.disabledReason, planPageMessages.submitting());
+    assert.equal(session.runLocation?.runUuid, 'run-1', 'the run can be found after a reload');
     await assert.rejects(session.apply(), messagePattern(applyBlockerMessages.submittingText));
-    await session.makePlan();
+    await session.createPlan();
     assert.equal(port.planned.length, 1);
     takeOver();
     await applying;
@@ -361,7 +361,7 @@ describe('IntentSession', () => {
   });
 
   it('keeps the state of a run while disconnected, and reconnects', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     await opened.session.apply();
     opened.port.handlers?.onItem(buildRun(['running']).results[0]!);
     opened.port.handlers?.onEnd('prod: the connection broke.');
@@ -375,15 +375,15 @@ describe('IntentSession', () => {
   });
 
   it('sends only one request to cancel the remaining changes', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     const follower = await opened.session.apply();
-    await Promise.all([follower.cancelRest(), follower.cancelRest()]);
+    await Promise.all([follower.cancelRemaining(), follower.cancelRemaining()]);
     assert.deepEqual(opened.port.cancelled, ['run-1']);
-    assert.equal(page().run?.cancel?.off, planPageMessages.canceling());
+    assert.equal(page().run?.cancel?.disabledReason, planPageMessages.canceling());
   });
 
   it('keeps the plan when the server rejects it', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.port.applyReply = new IntentRejectedError(
       'prod has changed since plan 3f9c2a was made.',
       'plan_state_moved',
@@ -391,11 +391,11 @@ describe('IntentSession', () => {
     await assert.rejects(opened.session.apply(), /has changed since/);
     assert.deepEqual(blockerCodes(), ['clusterChanged']);
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
-    assert.deepEqual([page().run, opened.session.runPlace], [null, null]);
+    assert.deepEqual([page().run, opened.session.runLocation], [null, null]);
   });
 
   it('looks up a run whose response was lost instead of starting it twice', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.port.applyReply = new Error('prod: no answer within 30 s.');
     opened.port.knownRun = buildRun(['running', 'queued', 'queued']);
     const follower = await opened.session.apply();
@@ -405,7 +405,7 @@ describe('IntentSession', () => {
   });
 
   it('reports that no changes were made if the server does not know the run', async () => {
-    await opened.session.makePlan();
+    await opened.session.createPlan();
     opened.port.applyReply = new Error('prod: no answer within 30 s.');
     await assert.rejects(opened.session.apply(), messagePattern(applyBlockerMessages.runNotStarted));
     assert.equal(page().run, null);
@@ -419,13 +419,13 @@ describe('IntentSession', () => {
       await opened.session.resume(place);
       assert.equal(page().run?.total, 3);
       assert.equal(opened.session.status().kind, 'applied');
-      assert.deepEqual(opened.session.runPlace, place);
+      assert.deepEqual(opened.session.runLocation, place);
       opened.port.handlers?.onRun(
         buildRun(['succeeded', 'succeeded', 'succeeded'], { state: 'done', overall: 'succeeded' }),
       );
-      assert.equal(opened.session.follower?.isOver, true);
-      await opened.session.makePlan();
-      assert.equal(opened.session.runPlace, null, 'a new plan replaces the run');
+      assert.equal(opened.session.follower?.isFinished, true);
+      await opened.session.createPlan();
+      assert.equal(opened.session.runLocation, null, 'a new plan replaces the run');
     });
 
     it('drops an unknown run, but waits for an unreachable server', async () => {
@@ -434,13 +434,13 @@ describe('IntentSession', () => {
       assert.equal(opened.session.status().kind, 'none');
       opened.port.knownRun = new Error('prod: no answer within 30 s.');
       await opened.session.resume(place);
-      assert.equal(opened.session.follower?.isOver, false);
+      assert.equal(opened.session.follower?.isFinished, false);
     });
 
     it('keeps a plan that was created in the meantime', async () => {
       opened.port.knownRun = buildRun(['running']);
       const resuming = opened.session.resume(place);
-      await Promise.all([opened.session.makePlan(), resuming]);
+      await Promise.all([opened.session.createPlan(), resuming]);
       assert.equal(page().run, null);
       assert.equal(opened.session.status().kind, 'ready');
     });

@@ -1,33 +1,33 @@
 import assert from 'node:assert/strict';
-import { type LongWatchButton, watchLong } from '../../../../src/ui/changes/longWatch.ts';
+import { type LongWatchButton, watchWithPrompt } from '../../../../src/ui/changes/longWatch.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
 describe('watching a long operation', () => {
   let clock: FakeClock;
-  let seen: string[];
+  let events: string[];
   let end: () => void;
   let answer: (button: LongWatchButton | undefined) => Promise<void>;
   let result: string | null;
 
   beforeEach(() => {
     clock = new FakeClock();
-    seen = [];
+    events = [];
     result = null;
     const ended = new Promise<void>((resolve) => {
       end = resolve;
     });
-    void watchLong({
+    void watchWithPrompt({
       clock,
       limitMs: 120_000,
       ended,
-      show: async (until) => {
-        seen.push('shown');
+      showProgress: async (until) => {
+        events.push('shown');
         await until;
-        seen.push('closed');
+        events.push('closed');
       },
       prompt: (watchedMs) => {
-        seen.push(`prompt at ${watchedMs / 1000}s`);
+        events.push(`prompt at ${watchedMs / 1000}s`);
         return new Promise((resolve) => {
           answer = (button) => {
             resolve(button);
@@ -36,7 +36,7 @@ describe('watching a long operation', () => {
         });
       },
       openLog: async () => {
-        seen.push('log');
+        events.push('log');
       },
     }).then((how) => {
       result = how;
@@ -48,7 +48,7 @@ describe('watching a long operation', () => {
     end();
     await settle();
     assert.equal(result, 'ended');
-    assert.deepEqual(seen, ['shown', 'closed']);
+    assert.deepEqual(events, ['shown', 'closed']);
     assert.equal(clock.pendingTimers, 0);
   });
 
@@ -57,7 +57,7 @@ describe('watching a long operation', () => {
     await answer(runStateMessages.openTaskLog());
     await answer(runStateMessages.keepWaiting());
     await clock.advance(120_000);
-    assert.deepEqual(seen, ['shown', 'prompt at 120s', 'log', 'prompt at 120s', 'prompt at 240s']);
+    assert.deepEqual(events, ['shown', 'prompt at 120s', 'log', 'prompt at 120s', 'prompt at 240s']);
     assert.equal(result, null);
   });
 
@@ -69,10 +69,10 @@ describe('watching a long operation', () => {
       await clock.advance(120_000);
       if (isAnswered) await answer(undefined);
       await clock.advance(600_000);
-      assert.deepEqual([result, seen], [null, ['shown', 'prompt at 120s']]);
+      assert.deepEqual([result, events], [null, ['shown', 'prompt at 120s']]);
       end();
       await settle();
-      assert.deepEqual([result, seen.at(-1)], ['ended', 'closed']);
+      assert.deepEqual([result, events.at(-1)], ['ended', 'closed']);
     });
 
   it('opens the log from a prompt that is answered after the end, and does not prompt again', async () => {
@@ -80,16 +80,16 @@ describe('watching a long operation', () => {
     end();
     await settle();
     await answer(runStateMessages.openTaskLog());
-    assert.deepEqual(seen, ['shown', 'prompt at 120s', 'closed', 'log']);
+    assert.deepEqual(events, ['shown', 'prompt at 120s', 'closed', 'log']);
     assert.equal(clock.pendingTimers, 0);
   });
 
   it('does not report an end after the user stops watching', async () => {
     await clock.advance(120_000);
     await answer(runStateMessages.stopWatching());
-    assert.deepEqual([result, seen.at(-1)], ['stopped', 'closed']);
+    assert.deepEqual([result, events.at(-1)], ['stopped', 'closed']);
     end();
     await clock.advance(600_000);
-    assert.deepEqual([result, seen.length], ['stopped', 3]);
+    assert.deepEqual([result, events.length], ['stopped', 3]);
   });
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { intentDocumentSchema } from '../../../../src/contract/intent/intentDocument.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import { changeGuestText, newIntentPlace, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { changeGuestText, newIntentDefaults, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
+import { parseIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
@@ -19,15 +19,15 @@ const localResources = (storage: string) => ({
 const storage = (name: string, available = true) => ({ name, shared: false, available, type: null });
 
 describe('a new intent document', () => {
-  const placeFor = (records: Partial<FleetRecords>) => {
+  const defaultsFor = (records: Partial<FleetRecords>) => {
     const { model } = openModel({ c0: { clusters: [buildCluster()], ...records } });
-    const place = newIntentPlace('prod', model.clusters()[0]);
+    const defaults = newIntentDefaults('prod', model.clusters()[0]);
     model.dispose();
-    return place;
+    return defaults;
   };
 
   it('uses a free VMID, an online node and a storage that holds disks', () => {
-    const place = placeFor({
+    const defaults = defaultsFor({
       nodes: [
         buildNode('pve1', { online: false }),
         buildNode('pve2', {
@@ -36,13 +36,13 @@ describe('a new intent document', () => {
       ],
       guests: [buildGuest(100), buildGuest(101), buildGuest(103, { ties: localResources('nas') })],
     });
-    const { examples, ...rest } = place;
+    const { examples, ...rest } = defaults;
     assert.deepEqual(rest, { cluster: 'prod', node: 'pve2', vmid: 102, storage: 'nas' });
     assert.deepEqual(
       examples.map(({ vmid }) => vmid),
       [100, 101],
     );
-    const { document, findings } = readIntent(newIntentText(place), 'yaml');
+    const { document, findings } = parseIntent(newIntentText(defaults), 'yaml');
     assert.deepEqual(findings, []);
     assert.deepEqual(
       document?.guests.map(({ vmid, node }) => [vmid, node]),
@@ -52,13 +52,13 @@ describe('a new intent document', () => {
 
   it('uses a stopped guest for the deletion example', () => {
     const guests = [buildGuest(100), buildGuest(101), buildGuest(105, { status: 'stopped' })];
-    assert.match(newIntentText(placeFor({ guests })), /op: delete\n.*\n.*vmid: 105/);
+    assert.match(newIntentText(defaultsFor({ guests })), /op: delete\n.*\n.*vmid: 105/);
   });
 
   it("avoids the local storage, and falls back to Proxmox's default names", () => {
     const nodes = [buildNode('pve1', { storages: [storage('local'), storage('local-zfs')] })];
-    assert.equal(placeFor({ nodes }).storage, 'local-zfs');
-    assert.deepEqual(newIntentPlace('lab', undefined), {
+    assert.equal(defaultsFor({ nodes }).storage, 'local-zfs');
+    assert.deepEqual(newIntentDefaults('lab', undefined), {
       ...{ cluster: 'lab', node: 'pve1', vmid: 100, storage: 'local-lvm', examples: [] },
     });
   });

@@ -5,7 +5,7 @@ import {
   deletionComparisonSchema,
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
-import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
+import { deletionPageKey, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
@@ -22,14 +22,14 @@ describe('an open approval request page', () => {
   let page: ConsolePage;
   let listed: DeletionRequest[];
   let compared: number;
-  let ran: [string, unknown][];
+  let commands: [string, unknown][];
 
   beforeEach(async () => {
     clock = new FakeClock();
     model = new FleetModel(clock);
     listed = [];
     compared = 0;
-    ran = [];
+    commands = [];
     const rows = <Row>(list: readonly Row[]) => Promise.resolve({ rows: list, nextBefore: null });
     const intent = {
       me: () => Promise.resolve(meWith()),
@@ -49,11 +49,11 @@ describe('an open approval request page', () => {
       connections: () => [{ clusterNameOf: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
     });
     const opened = openDeletionPage(
-      aboutDeletion(address),
+      deletionPageKey(address),
       {
         model,
         clock,
-        run: async (command, argument) => void ran.push([command, argument]),
+        run: async (command, argument) => void commands.push([command, argument]),
         copy: async () => undefined,
       },
       poller,
@@ -102,6 +102,6 @@ describe('an open approval request page', () => {
   it('delegates decisions to the commands, which ask for confirmation', async () => {
     await page.handle({ kind: 'input', name: 'approve', value: '' });
     await page.handle({ kind: 'input', name: 'anything else', value: '' });
-    assert.deepEqual(ran, [['proxbox.deletion.approve', address]]);
+    assert.deepEqual(commands, [['proxbox.deletion.approve', address]]);
   });
 });

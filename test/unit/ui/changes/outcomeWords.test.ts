@@ -5,13 +5,13 @@ import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { stateText } from '../../../../src/domain/states/states.ts';
 import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { journalState } from '../../../../src/ui/activity/journalStates.ts';
-import { deletionState, endSentence } from '../../../../src/ui/changes/deletionStates.ts';
+import { deletionState, requestResultText } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { runItemState, runState } from '../../../../src/ui/changes/runStates.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
-import { runSentence } from '../../../../src/ui/plans/runSection.ts';
+import { runResultText } from '../../../../src/ui/plans/runSection.ts';
 import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
 
 const run = (outcome: string | undefined, status = 'succeeded') =>
@@ -82,7 +82,7 @@ describe('the outcome of a change', () => {
   it('appears in the summary of a run', () => {
     const summaryOf = (outcome: string, message: string | null = null) => {
       const finished = run(outcome);
-      return runSentence({
+      return runResultText({
         ...finished,
         results: finished.results.map((item) => ({ ...item, vmid: 105, message })),
       });
@@ -103,7 +103,7 @@ describe('the outcome of a change', () => {
 
   it("appears in the notification of a request, with Proxmox's warning", () => {
     const notificationOf = (fields: object) =>
-      endSentence(deletionRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }));
+      requestResultText(deletionRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }));
     const guest = vmOnCluster('lab', 105);
     assert.equal(
       notificationOf({ state: 'succeeded', outcome: 'done' }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
-import { applyConfirmation, writesConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
+import { applyConfirmation, enableWritesConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { planDiff } from '../../../../src/ui/plans/planDiff.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
@@ -8,8 +8,8 @@ import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { buildPlan, wireVerdict } from './support.ts';
 
-const verdict = (over: object, op: 'create' | 'update' | 'delete' = 'update') =>
-  planReplySchema.parse({ verdicts: [wireVerdict(0, op, 105, over)] }).verdicts[0]!;
+const verdict = (overrides: object, op: 'create' | 'update' | 'delete' = 'update') =>
+  planReplySchema.parse({ verdicts: [wireVerdict(0, op, 105, overrides)] }).verdicts[0]!;
 
 describe('the diff of a change', () => {
   it('shows the changed keys, followed by the HA consequences as comments', () => {
@@ -94,12 +94,12 @@ describe('the confirmation of a plan', () => {
         changeTextMessages.typeClusterToApply({ cluster: 'prod', expected: 'prod' }),
       ].join(' '),
       expected: 'prod',
-      mistake: changeTextMessages.clusterNameMismatch(),
+      mismatchMessage: changeTextMessages.clusterNameMismatch(),
     });
   });
 
   it('requires the published phrase to enable writes', () => {
-    const confirmation = writesConfirmation('prod-api');
+    const confirmation = enableWritesConfirmation('prod-api');
     assert.ok(confirmation.kind === 'typed');
     assert.equal(confirmation.expected, 'allow-edit-and-add-actions');
     assert.equal(confirmation.prompt, changeTextMessages.enableWritesPrompt({ phrase: confirmation.expected }));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
-import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { parseIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
 const good = `version: 1
@@ -19,33 +19,33 @@ guests:
 `;
 
 /** Formats each diagnostic as "marked text → message". */
-function reported(text: string, language: 'yaml' | 'json' = 'yaml'): string[] {
-  return readIntent(text, language).findings.map(
+function diagnostics(text: string, language: 'yaml' | 'json' = 'yaml'): string[] {
+  return parseIntent(text, language).findings.map(
     ({ range, message }) => `${text.slice(range.start, range.end)} → ${message}`,
   );
 }
 
 describe('parsing an intent document', () => {
   it('gives the same result for YAML and JSON', () => {
-    const yaml = readIntent(good, 'yaml');
+    const yaml = parseIntent(good, 'yaml');
     assert.deepEqual(yaml.findings, []);
     assert.equal(yaml.document?.guests.length, 2);
-    const json = readIntent(JSON.stringify(yaml.document, null, '\t'), 'json');
+    const json = parseIntent(JSON.stringify(yaml.document, null, '\t'), 'json');
     assert.deepEqual(json.findings, []);
     assert.deepEqual(json.document, yaml.document);
   });
 
   it('marks unknown keys', () => {
-    assert.deepEqual(reported(good.replace('name: web-4', 'nmae: web-4')), [
+    assert.deepEqual(diagnostics(good.replace('name: web-4', 'nmae: web-4')), [
       `nmae → ${intentEditorMessages.unknownKeyForOperation({ key: 'nmae', op: 'create' })}`,
     ]);
-    assert.deepEqual(reported(`${good}colour: red\n`), [
+    assert.deepEqual(diagnostics(`${good}colour: red\n`), [
       `colour → ${intentEditorMessages.unknownKey({ key: 'colour' })}`,
     ]);
   });
 
   it('rejects a password without repeating it', () => {
-    const [finding = ''] = reported(good.replace('name: web-4', 'password: hunter22'));
+    const [finding = ''] = diagnostics(good.replace('name: web-4', 'password: hunter22'));
     assert.equal(finding, `password → ${intentEditorMessages.passwordKey({ key: 'password' })}`);
     assert.ok(!finding.includes('hunter22'));
   });
@@ -76,21 +76,21 @@ describe('parsing an intent document', () => {
       ],
     ];
     for (const [from, to, marked, message] of cases)
-      assert.deepEqual(reported(good.replace(from, to)), [`${marked} → ${message}`]);
+      assert.deepEqual(diagnostics(good.replace(from, to)), [`${marked} → ${message}`]);
   });
 
   it('reports a duplicate VMID with the location of its first use', () => {
     const text = good.replace('vmid: 105', 'vmid: 140');
-    const [finding, ...others] = readIntent(text, 'yaml').findings;
+    const [finding, ...others] = parseIntent(text, 'yaml').findings;
     assert.equal(others.length, 0);
     assert.equal(finding?.code, 'vmid_repeated');
     assert.ok(finding?.related !== undefined && finding.related.range.start < finding.range.start);
     assert.equal(text.slice(finding.related.range.start, finding.related.range.end), '140');
-    assert.equal(readIntent(text, 'yaml').document, null);
+    assert.equal(parseIntent(text, 'yaml').document, null);
   });
 
   it('reports syntax errors and still returns the cluster', () => {
-    const read = readIntent(good.replace('vmid: 140', 'vmid 140'), 'yaml');
+    const read = parseIntent(good.replace('vmid: 140', 'vmid 140'), 'yaml');
     assert.equal(read.document, null);
     assert.equal(read.cluster, 'lab');
     assert.ok(read.findings.length > 0 && read.findings.every(({ origin }) => origin === 'syntax'));
@@ -98,20 +98,20 @@ describe('parsing an intent document', () => {
 
   it('rejects YAML-only syntax in JSON', () => {
     assert.match(
-      reported('{"version": 1, "cluster": "lab", "guests": [],}', 'json')[0] ?? '',
+      diagnostics('{"version": 1, "cluster": "lab", "guests": [],}', 'json')[0] ?? '',
       messagePattern(intentEditorMessages.invalidJson),
     );
     assert.match(
-      reported("{'version': 1}", 'json')[0] ?? '',
+      diagnostics("{'version': 1}", 'json')[0] ?? '',
       messagePattern(intentEditorMessages.invalidJson),
     );
   });
 
   it('explains what an empty document must contain', () => {
-    assert.match(reported('')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
-    assert.match(reported('# nothing yet\n')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
+    assert.match(diagnostics('')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
+    assert.match(diagnostics('# nothing yet\n')[0] ?? '', messagePattern(intentEditorMessages.emptyDocument));
     assert.match(
-      reported('just words')[0] ?? '',
+      diagnostics('just words')[0] ?? '',
       messagePattern(intentEditorMessages.expectedMapping, { field: intentEditorMessages.theDocument() }),
     );
   });
@@ -129,7 +129,7 @@ guests:
     tags: &tags [shop, web]
   - {op: create, kind: lxc, node: pve1, vmid: 201, tags: *tags}
 ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
-    const { findings, document } = readIntent(text, 'yaml');
+    const { findings, document } = parseIntent(text, 'yaml');
     assert.deepEqual(findings, []);
     assert.deepEqual(document?.guests.at(-1), {
       ...{ op: 'create', kind: 'qemu', node: 'pve1', vmid: 599, name: 'web-599' },
@@ -149,18 +149,18 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
         `--- → ${intentEditorMessages.multipleDocuments()}`,
       ],
     ];
-    for (const [from, to, expected] of cases) assert.deepEqual(reported(good.replace(from, to)), [expected]);
+    for (const [from, to, expected] of cases) assert.deepEqual(diagnostics(good.replace(from, to)), [expected]);
   });
 
   it('reports one problem for a value that violates two rules', () => {
-    assert.deepEqual(reported(good.replace('vmid: 140', 'vmid: 99999999999999999999')), [
+    assert.deepEqual(diagnostics(good.replace('vmid: 140', 'vmid: 99999999999999999999')), [
       `99999999999999999999 → ${intentEditorMessages.tooBig({ field: 'vmid', limit: 999999999 })}`,
     ]);
   });
 
   it('recognizes a disk size that is given in bytes', () => {
     const disks = 'disks: [{ key: scsi0, size_gib: 34359738368 }]';
-    assert.deepEqual(reported(good.replace('vmid: 140', `vmid: 140\n    ${disks}`)), [
+    assert.deepEqual(diagnostics(good.replace('vmid: 140', `vmid: 140\n    ${disks}`)), [
       `34359738368 → ${intentEditorMessages.tooBig({ field: 'disks.0.size_gib', limit: 1048576 })} ${intentEditorMessages.looksLikeBytes({ value: 32, unit: 'GiB' })}`,
     ]);
   });
@@ -172,7 +172,7 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
         .split('')
         .map((name, index) => `${name}: &${name} [${Array(10).fill(`*${'abcdefgh'[index]}`).join(',')}]`),
     ].join('\n');
-    const read = readIntent(bomb, 'yaml');
+    const read = parseIntent(bomb, 'yaml');
     assert.equal(read.document, null);
     assert.ok(read.findings.length > 0);
   });

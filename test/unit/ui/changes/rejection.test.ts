@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { rejectionQuestion, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
+import { rejectionPrompt, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
@@ -10,7 +10,7 @@ import { requestWith } from './deletionSupport.ts';
 
 describe('rejecting deletion requests', () => {
   it('names the guest and the requester in the prompt', () => {
-    assert.deepEqual(rejectionQuestion([requestWith()]), {
+    assert.deepEqual(rejectionPrompt([requestWith()]), {
       title: destroyRequestMessages.rejectTitle({ guest: vmOnCluster('prod', 105, 'db-01') }),
       prompt: approvalViewMessages.rejectPrompt({ requesters: 'mira' }),
     });
@@ -21,7 +21,7 @@ describe('rejecting deletion requests', () => {
       requestWith({ vmid, name: null, requested_by: vmid === 7 ? 'anna' : 'mira' }),
     );
     const guests = [1, 2, 3, 4, 5].map((vmid) => vmOnCluster('prod', vmid)).join(', ');
-    assert.deepEqual(rejectionQuestion(requests), {
+    assert.deepEqual(rejectionPrompt(requests), {
       title: approvalViewMessages.rejectManyTitle({ count: 7 }),
       prompt: `${guests} ${changeTextMessages.andMore({ count: 2 })}. ${approvalViewMessages.rejectPrompt({ requesters: 'mira, anna' })}`,
     });

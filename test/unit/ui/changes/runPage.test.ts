@@ -10,7 +10,7 @@ import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequ
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { aboutRun, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
+import { runPageKey, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { snapshotWith, requestWith } from './deletionSupport.ts';
@@ -25,7 +25,7 @@ describe('the page of a run that created an approval request', () => {
   let changed: Emitter<void>;
   let snapshot: ChangesSnapshot | undefined;
   let watching: number;
-  let ran: [string, unknown][];
+  let commands: [string, unknown][];
   let page: ConsolePage;
 
   beforeEach(() => {
@@ -35,13 +35,13 @@ describe('the page of a run that created an approval request', () => {
     changed = new Emitter();
     snapshot = undefined;
     watching = 0;
-    ran = [];
+    commands = [];
     const opened = openPlanPage(
-      aboutRun(place),
+      runPageKey(place),
       {
         model,
         clock,
-        run: async (command, argument) => void ran.push([command, argument]),
+        run: async (command, argument) => void commands.push([command, argument]),
         copy: async () => undefined,
       },
       { document: () => null, port: () => port },
@@ -70,7 +70,7 @@ describe('the page of a run that created an approval request', () => {
     const run = buildRun(['delete-pending-approval'], { state: 'done', overall: 'succeeded' });
     port.handlers?.onRun({ ...run, results: run.results.map((item) => ({ ...item, ...results })) });
   };
-  const know = async (fields: Record<string, unknown>, failure: string | null = null) => {
+  const setRequest = async (fields: Record<string, unknown>, failure: string | null = null) => {
     snapshot = snapshotWith({ requests: [requestWith({ id: 42, ...fields })], failure });
     changed.fire();
     await settle();
@@ -116,7 +116,7 @@ describe('the page of a run that created an approval request', () => {
         messagePattern(requestStateMessages.approvedButBlocked, { approver: 'tom' }),
       ],
     ] as const) {
-      await know(fields);
+      await setRequest(fields);
       assert.match(text(), expected);
       for (const outdated of [destroyRequestMessages.notExecuted, runStateMessages.approvalRequested])
         assert.doesNotMatch(text(), messagePattern(outdated));
@@ -125,13 +125,13 @@ describe('the page of a run that created an approval request', () => {
 
   it('shows the last known state while the server is unavailable, and opens the task log', async () => {
     ended({ deletion_request_id: 42 });
-    await know({ state: 'executing', upid }, 'prod-api: no answer.');
+    await setRequest({ state: 'executing', upid }, 'prod-api: no answer.');
     assert.match(
       text(),
       messagePattern(stateMessages.lastKnown, { state: destroyRequestMessages.executing() }),
     );
     await page.handle({ kind: 'input', name: 'openTaskLog', value: '0' });
-    assert.deepEqual(ran, [['proxbox.intent.openTaskLog', { connectionId: 'api', cluster: 'prod', upid }]]);
+    assert.deepEqual(commands, [['proxbox.intent.openTaskLog', { connectionId: 'api', cluster: 'prod', upid }]]);
   });
 
   it('polls requests faster only while it is visible and has any', () => {

@@ -41,7 +41,7 @@ export function wireVerdict(
   index: number,
   op: IntentOp,
   vmid: number,
-  over: object = {},
+  overrides: object = {},
 ): Record<string, unknown> {
   return {
     index,
@@ -58,12 +58,12 @@ export function wireVerdict(
       { key: 'memory', before: op === 'create' ? null : '2048', after: op === 'delete' ? null : '4096' },
     ],
     ha: [],
-    ...over,
+    ...overrides,
   };
 }
 
 /** Builds an applicable plan for the document's three guests. */
-export function buildPlan(over: object = {}): PlanReply {
+export function buildPlan(overrides: object = {}): PlanReply {
   return planReplySchema.parse({
     permitted: true,
     verdicts: [
@@ -82,12 +82,12 @@ export function buildPlan(over: object = {}): PlanReply {
     expires_at: 1_300,
     actor: 'mira',
     quorum: { quorate: true, votes: 3, needed: 2 },
-    ...over,
+    ...overrides,
   });
 }
 
 /** Builds a run of that plan whose items have the given statuses. */
-export function buildRun(statuses: readonly string[], over: object = {}): IntentRun {
+export function buildRun(statuses: readonly string[], overrides: object = {}): IntentRun {
   const plan = buildPlan();
   return runSchema.parse({
     run_uuid: 'run-1',
@@ -103,7 +103,7 @@ export function buildRun(statuses: readonly string[], over: object = {}): Intent
       started_at: builtAtMs / 1000,
       ended_at: builtAtMs / 1000 + 9,
     })),
-    ...over,
+    ...overrides,
   });
 }
 

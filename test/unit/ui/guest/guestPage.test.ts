@@ -37,9 +37,9 @@ import {
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { only, openModel } from '../support.ts';
 
-const read = (over: Partial<GuestDetail> = {}): GuestDetailResult => ({
+const read = (overrides: Partial<GuestDetail> = {}): GuestDetailResult => ({
   state: 'read',
-  detail: buildDetail(over),
+  detail: buildDetail(overrides),
 });
 
 function page(
@@ -66,7 +66,7 @@ describe('guest page', () => {
       nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildNode('pve3')],
     });
     assert.match(
-      lost.ha.sentence,
+      lost.ha.summary,
       messagePattern(placementViewMessages.nodeOfflineRestart, { node: 'pve2', target: /pve\d/ }),
     );
     const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
@@ -88,7 +88,7 @@ describe('guest page', () => {
       nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
       guests: [buildGuest(103, { haManaged: 'notManaged', ...unread })],
     });
-    assert.match(lost.ha.sentence, messagePattern(guestPageMessages.unmanagedNodeOffline, { node: 'pve1' }));
+    assert.match(lost.ha.summary, messagePattern(guestPageMessages.unmanagedNodeOffline, { node: 'pve1' }));
     const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
     assert.deepEqual(
       [value(commonMessages.cpu()), value(commonMessages.memory())],
@@ -124,12 +124,12 @@ describe('guest page', () => {
   });
 
   it('explains the placement on request, and recomputes it only after a relevant change', async () => {
-    const bench = openModel({ demo: buildFleet() });
+    const fixture = openModel({ demo: buildFleet() });
     const changes: ModelChange[] = [];
-    bench.model.onDidChange((change) => changes.push(change));
-    await bench.clock.advance(250);
+    fixture.model.onDidChange((change) => changes.push(change));
+    await fixture.clock.advance(250);
     changes.splice(0);
-    const view = new GuestView(bench.model, 'guest:demo.prod/101');
+    const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     const placement = (isExplained = true) =>
       view.build(read(), 'hour', builtAtMs, { isExplained }).ha.placement;
     assert.equal(placement(false), 'folded');
@@ -153,15 +153,15 @@ describe('guest page', () => {
       ],
     );
 
-    only(bench).change({
+    only(fixture).change({
       guests: [buildGuest(103, { haManaged: 'notManaged', haState: null, cpuRatio: 0.9 })],
     });
-    await bench.clock.advance(250);
-    for (const change of changes.splice(0)) view.isTouchedBy(change);
+    await fixture.clock.advance(250);
+    for (const change of changes.splice(0)) view.isAffectedBy(change);
     assert.equal(placement(), part);
-    only(bench).change({ nodes: [buildNode('pve3', { haState: 'maintenance' })] });
-    await bench.clock.advance(250);
-    assert.ok(changes.splice(0).some((change) => view.isTouchedBy(change)));
+    only(fixture).change({ nodes: [buildNode('pve3', { haState: 'maintenance' })] });
+    await fixture.clock.advance(250);
+    assert.ok(changes.splice(0).some((change) => view.isAffectedBy(change)));
     const later = placement();
     assert.ok(later !== null && later !== 'folded' && later !== part);
     assert.equal(later.nodes[2]?.why, explanationMessages.nodeInMaintenance());
@@ -177,7 +177,7 @@ describe('guest page', () => {
     assert.equal(model.subtitle, subtitle);
     assert.equal(model.ha.managed, 'yes');
     assert.equal(
-      model.ha.sentence,
+      model.ha.summary,
       `${guestPageMessages.managedBy({ cluster: 'prod' })} ${placementViewMessages.ifNodeFailsRestart({ node: 'pve1', target: 'pve3' })}`,
     );
     assert.deepEqual(
@@ -232,7 +232,7 @@ describe('guest page', () => {
 
   it('predicts no restart if the rules prevent it or the outcome is unknown', () => {
     const sentence = (records: Partial<FleetRecords>): string =>
-      page(101, { ...buildFleet(), ...records }).ha.sentence;
+      page(101, { ...buildFleet(), ...records }).ha.summary;
     const group = buildGroup('dongle', { restricted: true, nodes: [{ name: 'pve1', priority: null }] });
     assert.match(
       sentence({ groups: [group], resources: [buildResource(101, { node: 'pve1', group: 'dongle' })] }),
@@ -249,7 +249,7 @@ describe('guest page', () => {
   it('predicts no restart if the requested state rules it out', () => {
     const of = (requestState: string) =>
       page(101, { ...buildFleet(), resources: [buildResource(101, { requestState, state: requestState })] })
-        .ha.sentence;
+        .ha.summary;
     assert.match(of('disabled'), messagePattern(guestPageMessages.requestedDisabled));
     assert.match(of('ignored'), messagePattern(guestPageMessages.requestedIgnored));
     assert.match(of('stopped'), messagePattern(guestPageMessages.requestedStopped));
@@ -258,7 +258,7 @@ describe('guest page', () => {
   it('says that a guest is not managed by HA, and links to the cluster', () => {
     const model = page(103);
     assert.equal(model.ha.managed, 'no');
-    assert.equal(model.ha.sentence, guestPageMessages.unmanaged({ node: 'pve1' }));
+    assert.equal(model.ha.summary, guestPageMessages.unmanaged({ node: 'pve1' }));
     assert.deepEqual(model.ha.clusterPage, { kind: 'open', id: 'cluster:demo.prod' });
     assert.deepEqual(model.ha.facts, []);
   });
@@ -277,14 +277,14 @@ describe('guest page', () => {
     });
     const why = guestPageMessages.sectionNotReported({ reason });
     assert.deepEqual([hidden.load.notice, hidden.tasks.notice, hidden.config.notice], [why, why, why]);
-    assert.ok(hidden.ha.sentence.startsWith(`${guestPageMessages.managementUnknownExplanation()} ${why}`));
+    assert.ok(hidden.ha.summary.startsWith(`${guestPageMessages.managementUnknownExplanation()} ${why}`));
   });
 
   it('never treats missing or stale data as not managed', () => {
     const unreported = page(104, { ...buildFleet(), guests: [buildGuest(104, { haManaged: 'unknown' })] });
     assert.equal(unreported.ha.managed, 'unknown');
     assert.equal(
-      unreported.ha.sentence,
+      unreported.ha.summary,
       [
         guestPageMessages.managementUnknownExplanation(),
         guestPageMessages.managementNotReported(),
@@ -293,19 +293,19 @@ describe('guest page', () => {
     );
     const old = page(103, buildFleet(), read(), builtAtMs + 120_000);
     assert.equal(old.ha.managed, 'unknown');
-    assert.match(old.ha.sentence, messagePattern(guestPageMessages.clusterUnreachable));
-    assert.match(old.ha.sentence, messagePattern(guestPageMessages.wasUnmanaged, { time: /\d\d:\d\d/ }));
+    assert.match(old.ha.summary, messagePattern(guestPageMessages.clusterUnreachable));
+    assert.match(old.ha.summary, messagePattern(guestPageMessages.wasUnmanaged, { time: /\d\d:\d\d/ }));
     const missing = page(999, buildFleet(), { state: 'failed', error: buildError(), detail: null });
     assert.equal(missing.ha.managed, 'unknown');
-    assert.match(missing.ha.sentence, messagePattern(connectionErrorMessages.timeout));
-    for (const { sentence } of [unreported.ha, old.ha, missing.ha])
+    assert.match(missing.ha.summary, messagePattern(connectionErrorMessages.timeout));
+    for (const { summary: sentence } of [unreported.ha, old.ha, missing.ha])
       assert.doesNotMatch(sentence, messagePattern(guestPageMessages.unmanaged));
   });
 
   it('shows the last known HA state when the data is stale', () => {
     const model = page(101, buildFleet('prod', { quorum: { state: 'notQuorate', margin: -1 } }));
     assert.equal(model.ha.managed, 'yes');
-    assert.match(model.ha.sentence, messagePattern(guestPageMessages.wasManagedBy, { cluster: 'prod' }));
+    assert.match(model.ha.summary, messagePattern(guestPageMessages.wasManagedBy, { cluster: 'prod' }));
     assert.equal(
       fact(model, commonMessages.state()),
       stateMessages.lastKnown({ state: haResourceStateMessages.started() }),
@@ -316,7 +316,7 @@ describe('guest page', () => {
   it('reports a missing HA status if only the guest list marks the guest as managed', () => {
     const model = page(101, { ...buildFleet(), resources: [] }, read({ resource: null }));
     assert.equal(model.ha.managed, 'yes');
-    assert.match(model.ha.sentence, messagePattern(guestPageMessages.haStatusUnavailable));
+    assert.match(model.ha.summary, messagePattern(guestPageMessages.haStatusUnavailable));
     assert.equal(fact(model, commonMessages.state()), notReported);
   });
 
@@ -329,10 +329,10 @@ describe('guest page', () => {
   });
 
   it('keeps reporting a move in the subtitle', () => {
-    const bench = openModel({ demo: buildFleet() });
-    const view = new GuestView(bench.model, 'guest:demo.prod/101');
+    const fixture = openModel({ demo: buildFleet() });
+    const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     view.build(read(), 'hour', builtAtMs);
-    only(bench).change({ guests: [buildGuest(101, { node: 'pve2' })] });
+    only(fixture).change({ guests: [buildGuest(101, { node: 'pve2' })] });
     const expected = messagePattern(guestPageMessages.subtitleAfterMove, {
       kind: commonMessages.kindVm(),
       location: 'prod/pve2',
@@ -483,7 +483,7 @@ describe('guest page', () => {
     });
     const { rows } = page(101, buildFleet(), read({ tasks: [task('a', 100), task('b', 200)] })).tasks;
     assert.deepEqual(
-      rows.map(({ upid, what, durationMs }) => [upid, what, durationMs]),
+      rows.map(({ upid, name: what, durationMs }) => [upid, what, durationMs]),
       [
         ['b', guestTaskMessages.start(), 4_000],
         ['a', guestTaskMessages.start(), 4_000],
@@ -492,14 +492,14 @@ describe('guest page', () => {
   });
 
   it('detects which model changes affect it', async () => {
-    const bench = openModel({ demo: { ...buildFleet(), rules: [buildRule('x', { resources: [] })] } });
-    await bench.clock.advance(300);
-    const view = new GuestView(bench.model, 'guest:demo.prod/101');
+    const fixture = openModel({ demo: { ...buildFleet(), rules: [buildRule('x', { resources: [] })] } });
+    await fixture.clock.advance(300);
+    const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     const touched: boolean[] = [];
-    bench.model.onDidChangeNow((change) => touched.push(view.isTouchedBy(change)));
-    only(bench).change({ resources: [buildResource(101, { state: 'error' })] });
-    only(bench).change({ guests: [buildGuest(101, { lock: 'backup' })] });
-    only(bench).change({ clusters: [buildCluster('lab')], nodes: [buildNode('x', { cluster: 'lab' })] });
+    fixture.model.onDidChangeNow((change) => touched.push(view.isAffectedBy(change)));
+    only(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
+    only(fixture).change({ guests: [buildGuest(101, { lock: 'backup' })] });
+    only(fixture).change({ clusters: [buildCluster('lab')], nodes: [buildNode('x', { cluster: 'lab' })] });
     assert.deepEqual(touched, [true, true, false]);
   });
 

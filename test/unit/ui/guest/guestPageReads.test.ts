@@ -12,30 +12,30 @@ import { only, openModel } from '../support.ts';
 
 describe('polling of the guest page', () => {
   it('reloads when the guest stops, but not when only its metrics change', async () => {
-    const bench = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
+    const fixture = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
     const requests: string[] = [];
-    only(bench).detail = async () => {
+    only(fixture).detail = async () => {
       requests.push('detail');
       return buildDetail({ vmid: 101 });
     };
-    only(bench).responder = (path) => {
+    only(fixture).responder = (path) => {
       requests.push(path.split('/').at(-1) ?? '');
       throw new Error('not now');
     };
     const page = openGuestPage(
       'guest:demo.prod/101',
-      { model: bench.model, clock: bench.clock, run: async () => undefined, copy: async () => undefined },
+      { model: fixture.model, clock: fixture.clock, run: async () => undefined, copy: async () => undefined },
       { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
     );
     page?.setVisible?.(true);
     await settle();
     requests.splice(0);
 
-    only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
-    await bench.clock.advance(250);
+    only(fixture).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
+    await fixture.clock.advance(250);
     assert.deepEqual(requests, []);
-    only(bench).change({ guests: [buildGuest(101, { status: 'stopped' })] });
-    await bench.clock.advance(250);
+    only(fixture).change({ guests: [buildGuest(101, { status: 'stopped' })] });
+    await fixture.clock.advance(250);
     assert.deepEqual(requests, ['detail', 'facts']);
     page?.dispose();
   });

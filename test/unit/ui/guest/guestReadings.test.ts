@@ -12,7 +12,7 @@ import { openModel } from '../support.ts';
 
 const point = (timeS: number) => ({ timeS, cpuRatio: 0.1, memoryBytes: 1, maxMemoryBytes: 2 });
 const task = { upid: 'UPID:x', node: 'pve1', type: 'qmstart', user: null, startS: 1, endS: 2, status: 'OK' };
-const whole = buildDetail({ tasks: [task], load: [point(1), point(2)] });
+const complete = buildDetail({ tasks: [task], load: [point(1), point(2)] });
 const error = buildError({ code: 'httpError', message: 'boom' });
 const broken: Partial<GuestDetail> = {
   config: null,
@@ -45,7 +45,7 @@ const time = /\d\d:\d\d/;
 describe("the cache of a guest's details", () => {
   it('keeps a part that later fails, with the time it was loaded', () => {
     const cache = new GuestDetailCache();
-    const good = show(cache.read(whole, builtAtMs));
+    const good = show(cache.read(complete, builtAtMs));
     assert.deepEqual(good.counts, [true, 1, 2]);
     assert.deepEqual(good.notices, [null, null, null]);
     const failing = show(cache.read(buildDetail(broken), laterMs));
@@ -57,8 +57,8 @@ describe("the cache of a guest's details", () => {
 
   it('keeps all parts and their load times when the request fails', () => {
     const cache = new GuestDetailCache();
-    cache.read(whole, builtAtMs);
-    cache.read(buildDetail({ ...broken, config: whole.config, configError: null }), laterMs);
+    cache.read(complete, builtAtMs);
+    cache.read(buildDetail({ ...broken, config: complete.config, configError: null }), laterMs);
     const reading = cache.failed(error);
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
     assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: clockText(laterMs) }));
@@ -68,7 +68,7 @@ describe("the cache of a guest's details", () => {
 
   it('replaces a cached part once it loads again', () => {
     const cache = new GuestDetailCache();
-    cache.read(whole, builtAtMs);
+    cache.read(complete, builtAtMs);
     cache.read(buildDetail(broken), builtAtMs + 10_000);
     const reported = cache.read(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
     assert.deepEqual(show(reported).counts, [true, 0, 1]);
@@ -77,11 +77,11 @@ describe("the cache of a guest's details", () => {
 
   it('does not reuse data from another timeframe or guest', () => {
     const cache = new GuestDetailCache();
-    cache.read(whole, builtAtMs);
+    cache.read(complete, builtAtMs);
     const day = cache.read(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
     assert.deepEqual(show(day, 'day').counts, [true, 1, 0]);
     const other = new GuestDetailCache();
-    other.read({ ...whole, vmid: 999 }, builtAtMs);
+    other.read({ ...complete, vmid: 999 }, builtAtMs);
     assert.deepEqual(show(other.read(buildDetail(broken), laterMs)).counts, [false, 0, 0]);
   });
 

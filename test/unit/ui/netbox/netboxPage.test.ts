@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { differenceOfAllKinds, objectUrl, openBench, type PageBench } from './pageBench.ts';
+import { differenceOfAllKinds, objectUrl, openFixture, type PageFixture } from './pageBench.ts';
 import { reportOf } from './support.ts';
 
 describe('the NetBox page', () => {
-  let bench: PageBench;
+  let fixture: PageFixture;
   let difference: NetBoxReport;
 
   beforeEach(async () => {
     difference = differenceOfAllKinds;
-    bench = await openBench(() => difference);
+    fixture = await openFixture(() => difference);
   });
-  afterEach(() => bench.dispose());
+  afterEach(() => fixture.dispose());
 
-  const content = () => bench.page.build(bench.nowMs);
-  const press = (name: string, value = '') => bench.page.handle({ kind: 'input', name, value });
+  const content = () => fixture.page.build(fixture.nowMs);
+  const press = (name: string, value = '') => fixture.page.handle({ kind: 'input', name, value });
 
   it('lists missing and changed objects, possible matches, orphans and failures', () => {
     const text = pageText(content());
@@ -34,7 +34,7 @@ describe('the NetBox page', () => {
     await press('choose', 'vm:prod/105');
     assert.equal(content().buttons[0]?.label, netboxViewMessages.updateSelected({ count: 1 }));
     await press('update');
-    assert.deepEqual(bench.ran, [
+    assert.deepEqual(fixture.commands, [
       ['proxbox.netbox.update', { connectionId: 'api', subjects: [] }],
       ['proxbox.netbox.update', { connectionId: 'api', subjects: ['vm:prod/105'] }],
     ]);
@@ -42,14 +42,14 @@ describe('the NetBox page', () => {
 
   it('opens only URLs that the server reported', async () => {
     await press('open', 'https://elsewhere.example.net/');
-    assert.deepEqual(bench.ran, []);
+    assert.deepEqual(fixture.commands, []);
     await press('open', objectUrl);
-    assert.deepEqual(bench.ran, [['vscode.open', objectUrl]]);
+    assert.deepEqual(fixture.commands, [['vscode.open', objectUrl]]);
   });
 
   it('disables the update if there are no differences', async () => {
     difference = reportOf();
-    await bench.poller.compare('api');
+    await fixture.poller.compare('api');
     assert.equal(content().buttons[0]?.off, netboxViewMessages.noDifferences());
     assert.ok(pageText(content()).includes(`prod: ${netboxViewMessages.inSync()}`));
   });

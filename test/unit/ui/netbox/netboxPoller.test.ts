@@ -16,16 +16,16 @@ class FakeServer {
   comparisonFailure: Error | null = null;
 
   get connection() {
-    const answer = <T>(name: string, value: T): Promise<T> => {
+    const respond = <T>(name: string, value: T): Promise<T> => {
       this.requests.push(name);
       const failure = this.failure ?? (name === 'difference' ? this.comparisonFailure : null);
       return failure === null ? Promise.resolve(value) : Promise.reject(failure);
     };
     const netbox: NetBoxClient = {
-      state: () => answer('state', this.state),
-      difference: () => answer('difference', reportOf()),
-      objects: () => answer('objects', []),
-      update: () => answer('update', stateOf({ running: { step: 'clusters', done: 0, of: null } })),
+      state: () => respond('state', this.state),
+      difference: () => respond('difference', reportOf()),
+      objects: () => respond('objects', []),
+      update: () => respond('update', stateOf({ running: { step: 'clusters', done: 0, of: null } })),
     };
     return { id: 'api', name: 'prod-api', netbox, isLive: this.isLive };
   }

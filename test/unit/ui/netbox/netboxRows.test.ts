@@ -7,7 +7,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { differenceOfAllKinds } from './pageBench.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';
 
-const snapshot = (over: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
+const snapshot = (overrides: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
   connectionId: 'api',
   connectionName: 'prod-api',
   state: stateOf(),
@@ -16,11 +16,11 @@ const snapshot = (over: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
   comparedAtMs: 0,
   isComparing: false,
   failure: null,
-  ...over,
+  ...overrides,
 });
 
-const rowsOf = (over: Partial<NetBoxSnapshot>) => {
-  const [row] = netboxRows([snapshot(over)], {
+const rowsOf = (overrides: Partial<NetBoxSnapshot>) => {
+  const [row] = netboxRows([snapshot(overrides)], {
     labelOf: (_connectionId, subject) => subject.slice(subject.indexOf(':') + 1),
     clustersOf: () => ['lab', 'prod'],
   });
@@ -61,7 +61,7 @@ describe('the rows of the NetBox view', () => {
   });
 
   it('show NetBox as in sync only after a complete and successful comparison', () => {
-    const stateFor = (over: Partial<NetBoxSnapshot>) => rowsOf(over).state;
+    const stateFor = (overrides: Partial<NetBoxSnapshot>) => rowsOf(overrides).state;
     assert.equal(
       stateFor({ difference: null, comparedAtMs: null })?.code,
       netboxViewMessages.notCompared.code,

@@ -39,16 +39,16 @@ export const differenceOfAllKinds = reportOf({
 });
 
 /** A NetBox page backed by a fake server, with the commands that the page has run. */
-export interface PageBench {
+export interface PageFixture {
   readonly page: ConsolePage;
   readonly poller: NetBoxPoller;
-  readonly ran: unknown[][];
+  readonly commands: unknown[][];
   readonly nowMs: number;
   dispose(): void;
 }
 
 /** Opens the NetBox page after a first comparison. */
-export async function openBench(difference: () => NetBoxReport): Promise<PageBench> {
+export async function openFixture(difference: () => NetBoxReport): Promise<PageFixture> {
   const { clock, model } = openModel({
     api: { clusters: [buildCluster('prod')], guests: [buildGuest(105, { name: 'web-1' })] },
   });
@@ -64,17 +64,17 @@ export async function openBench(difference: () => NetBoxReport): Promise<PageBen
   });
   await poller.refresh();
   await poller.compare('api');
-  const ran: unknown[][] = [];
+  const commands: unknown[][] = [];
   const page = openNetBoxPage(
     'api',
-    { model, clock, run: async (...call) => void ran.push(call), copy: async () => undefined },
+    { model, clock, run: async (...call) => void commands.push(call), copy: async () => undefined },
     poller,
   );
   if (page === null) throw new Error('The NetBox page could not be opened.');
   return {
     page,
     poller,
-    ran,
+    commands,
     nowMs: clock.now(),
     dispose() {
       page.dispose();

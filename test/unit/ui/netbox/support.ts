@@ -2,7 +2,7 @@ import type { NetBoxChange, NetBoxReport } from '../../../../src/contract/netbox
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 
 /** Builds a change to the memory of VM 105. */
-export function changeOf(over: Partial<NetBoxChange> = {}): NetBoxChange {
+export function changeOf(overrides: Partial<NetBoxChange> = {}): NetBoxChange {
   return {
     action: 'update',
     kind: 'virtual machine',
@@ -13,12 +13,12 @@ export function changeOf(over: Partial<NetBoxChange> = {}): NetBoxChange {
     url: 'https://netbox.example.net/virtualization/virtual-machines/7/',
     reason: 'differs',
     fields: [{ field: 'memory', before: '4096', after: '8192' }],
-    ...over,
+    ...overrides,
   };
 }
 
 /** Builds a dry-run report without differences. */
-export function reportOf(over: Partial<NetBoxReport> = {}): NetBoxReport {
+export function reportOf(overrides: Partial<NetBoxReport> = {}): NetBoxReport {
   return {
     run: 'a1b2c3d4',
     dryRun: true,
@@ -36,18 +36,18 @@ export function reportOf(over: Partial<NetBoxReport> = {}): NetBoxReport {
     remarks: [],
     requests: { reads: 17, writes: 0 },
     durationMs: 900,
-    ...over,
+    ...overrides,
   };
 }
 
 /** Builds the state of an idle NetBox sync. */
-export function stateOf(over: Partial<NetBoxState> = {}): NetBoxState {
+export function stateOf(overrides: Partial<NetBoxState> = {}): NetBoxState {
   return {
     url: 'https://netbox.example.net',
     running: null,
     lastUpdate: null,
     lastError: null,
     nextUpdateAtMs: null,
-    ...over,
+    ...overrides,
   };
 }

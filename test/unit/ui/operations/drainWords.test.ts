@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
-import { drainLines, drainSteps, leftoverLines } from '../../../../src/ui/operations/drainWords.ts';
+import { drainLines, drainSteps, remainingGuestLines } from '../../../../src/ui/operations/drainWords.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { containerLabel } from '../../../support/guestLabels.ts';
 
@@ -49,7 +49,7 @@ describe('draining a node', () => {
       { index: 2, op: 'shutdown', vmid: 201, status: 'succeeded' },
     ];
     const left = (run: object): string[] =>
-      leftoverLines(plan, runSchema.parse({ run_uuid: 'r', state: 'done', results, ...run })).map(
+      remainingGuestLines(plan, runSchema.parse({ run_uuid: 'r', state: 'done', results, ...run })).map(
         (line) => /\d+/.exec(line)?.[0] ?? 'unread',
       );
     const remaining_guests = [101, 103, 555].map((vmid) => ({ vmid, kind: 'qemu' }));

@@ -4,21 +4,21 @@ import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigVerbs.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
-import { haMeaning, rulesAfterRemoval } from '../../../../src/ui/operations/haMeaning.ts';
-import { outlookOf } from '../../../../src/ui/operations/haOutlook.ts';
+import { haImpact, rulesAfterRemoval } from '../../../../src/ui/operations/haMeaning.ts';
+import { previewHaChange } from '../../../../src/ui/operations/haOutlook.ts';
 import {
-  draftOfGroup,
-  draftOfRule,
-  groupOfDraft,
+  groupToDraft,
+  ruleToDraft,
+  draftToGroup,
   groupOptions,
   parseNodes,
-  ruleOfDraft,
+  draftToRule,
   ruleOptions,
 } from '../../../../src/ui/operations/haSections.ts';
-import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
+import { operationConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
 import {
   failedTask,
-  nothingToRecover,
+  nothingToRecoverText,
   recoverLines,
   recoverSteps,
 } from '../../../../src/ui/operations/recoverWords.ts';
@@ -44,8 +44,8 @@ const resources = [
   buildResource(102, { node: 'pve2' }),
   buildResource(201, { kind: 'ct' }),
 ];
-const modelWith = (over: object = {}) =>
-  openModel({ c: { ...buildFleet(), nodes, guests, resources, ...over } }).model;
+const modelWith = (overrides: object = {}) =>
+  openModel({ c: { ...buildFleet(), nodes, guests, resources, ...overrides } }).model;
 const liveMigration = haImpactMessages.liveMigration({
   resource: 'vm:101 guest-101',
   from: 'pve1',
@@ -71,12 +71,12 @@ describe('the impact of an HA operation', () => {
     const confirm = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
       const order = { verb: 'set_ha_state', guests: some, options: { state } } as const;
-      return operateConfirmation(
+      return operationConfirmation(
         'set_ha_state',
         some,
         'prod',
         'open',
-        haMeaning(modelWith(), clusterId, order, builtAtMs),
+        haImpact(modelWith(), clusterId, order, builtAtMs),
       );
     };
     const question = confirm('disabled', 'running');
@@ -89,9 +89,9 @@ describe('the impact of an HA operation', () => {
   });
 
   it('includes the downtime of a move', () => {
-    const stops = (verb: 'migrate_with_ha' | 'relocate_with_ha', over: Partial<Guest>) => {
-      const order = { verb, guests: [buildGuest(101, over)], options: { target: 'pve2' } };
-      return haMeaning(modelWith(), clusterId, order, builtAtMs).stops;
+    const stops = (verb: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
+      const order = { verb, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
+      return haImpact(modelWith(), clusterId, order, builtAtMs).downtime;
     };
     assert.equal(stops('migrate_with_ha', {}), null);
     assert.equal(stops('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
@@ -103,14 +103,14 @@ describe('the impact of an HA operation', () => {
     const model = modelWith({
       groups: [buildGroup('far', { restricted: true, nodes: [{ name: 'pve3', priority: 0 }] })],
     });
-    const meaning = (vmid: number) => {
+    const impact = (vmid: number) => {
       const some = guests.filter((guest) => guest.vmid === vmid);
       const order = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
-      return haMeaning(model, clusterId, order, builtAtMs).stops;
+      return haImpact(model, clusterId, order, builtAtMs).downtime;
     };
-    assert.equal(meaning(101), liveMigration);
+    assert.equal(impact(101), liveMigration);
     assert.equal(
-      meaning(201),
+      impact(201),
       haImpactMessages.restartMigration({ resource: 'ct:201 guest-201', from: 'pve1', to: 'pve3' }),
     );
   });
@@ -119,28 +119,28 @@ describe('the impact of an HA operation', () => {
 describe('drafts of HA rules and groups', () => {
   it('survive a round trip', () => {
     for (const rule of [buildRule('apart'), buildNodeRule('db', ['pve1', 'pve2'], ['vm:101'])]) {
-      const draft = draftOfRule(rule);
+      const draft = ruleToDraft(rule);
       assert.ok(draft);
       assert.deepEqual(haRuleOperations.change_ha_rule.parse(ruleOptions(draft, 'd')).resources, rule.resources);
-      const { nodes: named, affinity, kind, disabled } = ruleOfDraft(draft, 'prod', rule.name);
+      const { nodes: named, affinity, kind, disabled } = draftToRule(draft, 'prod', rule.name);
       assert.deepEqual(
         { named, affinity, kind, disabled },
         { named: rule.nodes, affinity: rule.affinity, kind: rule.kind, disabled: false },
       );
     }
     const group = buildGroup('db', { comment: 'fast' });
-    const draft = draftOfGroup(group);
+    const draft = groupToDraft(group);
     assert.ok(draft);
-    assert.deepEqual(groupOfDraft(draft, 'prod', 'db'), group);
+    assert.deepEqual(draftToGroup(draft, 'prod', 'db'), group);
     assert.equal(haGroupOperations.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
   });
 
   it('are not created from unrecognized or incomplete records', () => {
-    assert.equal(draftOfRule(buildRule('new', { kind: 'unknown' })), null);
-    assert.equal(draftOfRule(buildRule('x', { disabled: null })), null);
+    assert.equal(ruleToDraft(buildRule('new', { kind: 'unknown' })), null);
+    assert.equal(ruleToDraft(buildRule('x', { disabled: null })), null);
     const avoiding = buildNodeRule('avoid', ['pve1'], ['vm:101']);
-    assert.equal(draftOfRule({ ...avoiding, affinity: 'negative' }), null);
-    assert.equal(draftOfGroup(buildGroup('db', { restricted: null })), null);
+    assert.equal(ruleToDraft({ ...avoiding, affinity: 'negative' }), null);
+    assert.equal(groupToDraft(buildGroup('db', { restricted: null })), null);
   });
 
   it("parse nodes in Proxmox's syntax", () => {
@@ -160,14 +160,14 @@ describe('drafts of HA rules and groups', () => {
   it('are previewed with their moves and findings', () => {
     const model = modelWith();
     const record = buildNodeRule('far', ['pve3'], ['vm:101']);
-    const { lines, isQuiet } = outlookOf(model, clusterId, { rule: { name: 'far', record } }, builtAtMs);
+    const { lines, hasNoImpact: isQuiet } = previewHaChange(model, clusterId, { rule: { name: 'far', record } }, builtAtMs);
     assert.equal(isQuiet, false);
     assert.equal(lines[0], liveMigration);
     assert.match(
       lines.join('\n'),
       messagePattern(checkMessages.singleNodeTitle, { rule: /.*far.*/, node: 'pve3' }),
     );
-    assert.equal(outlookOf(model, clusterId, {}, builtAtMs).isQuiet, true);
+    assert.equal(previewHaChange(model, clusterId, {}, builtAtMs).hasNoImpact, true);
   });
 });
 
@@ -217,9 +217,9 @@ describe('recovery from the HA error state', () => {
   });
 
   it('distinguishes a cleared error from a missing guest', () => {
-    assert.equal(nothingToRecover([]), haImpactMessages.nothingToRecover());
+    assert.equal(nothingToRecoverText([]), haImpactMessages.nothingToRecover());
     assert.equal(
-      nothingToRecover([buildResource(109, { name: null, state: 'error' })]),
+      nothingToRecoverText([buildResource(109, { name: null, state: 'error' })]),
       haImpactMessages.guestMissing({ resource: 'vm:109' }),
     );
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NodeOperation } from '../../../../src/contract/operate/nodeVerbs.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
-import { nodeOffLines } from '../../../../src/ui/operations/nodeOffWords.ts';
+import { nodeShutdownLines } from '../../../../src/ui/operations/nodeOffWords.ts';
 import {
   buildCluster,
   buildFencing,
@@ -13,11 +13,11 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 describe('the confirmation for shutting down a node', () => {
-  const lines = (quorum: object, over: object = {}, verb: NodeOperation = 'shut_down_node') => {
+  const lines = (quorum: object, overrides: object = {}, verb: NodeOperation = 'shut_down_node') => {
     const idle = { lrm: buildLrm({ state: 'idle', watchdog: 'standby' }) };
     const { model } = openModel({
       c0: {
-        clusters: [buildCluster('prod', { quorum, ...over })],
+        clusters: [buildCluster('prod', { quorum, ...overrides })],
         nodes: [buildNode('pve1'), buildNode('pve2'), buildNode('pve3', idle)],
         guests: [
           buildGuest(101, { node: 'pve1' }),
@@ -26,7 +26,7 @@ describe('the confirmation for shutting down a node', () => {
         ],
       },
     });
-    return nodeOffLines(model, 'cluster:c0.prod', 'pve1', verb);
+    return nodeShutdownLines(model, 'cluster:c0.prod', 'pve1', verb);
   };
 
   it('describes HA guests and other guests separately', () => {

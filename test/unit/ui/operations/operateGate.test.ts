@@ -5,7 +5,7 @@ import { operationLabels } from '../../../../src/domain/text/verbWords.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
-import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
+import { operationConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
 import { inapplicableReason, checkWriteAccess } from '../../../../src/ui/operations/operateGate.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -34,15 +34,15 @@ describe('the checks before an operation', () => {
       remedy: 'turnOnWrites',
     });
     assert.match(
-      checkWriteAccess(snapshot({ permissions: ['view'] }), 'lab')?.sentence ?? '',
+      checkWriteAccess(snapshot({ permissions: ['view'] }), 'lab')?.text ?? '',
       messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
     );
     assert.match(
-      checkWriteAccess({ ...snapshot({}), supportsChanges: false }, 'lab')?.sentence ?? '',
+      checkWriteAccess({ ...snapshot({}), supportsChanges: false }, 'lab')?.text ?? '',
       messagePattern(changeTextMessages.serverIsReadOnly, { connection: 'Office' }),
     );
     assert.equal(
-      checkWriteAccess({ ...snapshot({}), clusterNameOf: (key) => `${key} (demo)` }, 'prod')?.sentence,
+      checkWriteAccess({ ...snapshot({}), clusterNameOf: (key) => `${key} (demo)` }, 'prod')?.text,
       availabilityMessages.clusterReadOnly({ cluster: 'prod (demo)' }),
     );
     assert.equal(checkWriteAccess(undefined, 'lab'), null, 'the server decides');
@@ -57,8 +57,8 @@ describe('the checks before an operation', () => {
   });
 
   it('ask for confirmation only if there is downtime, and for the name of a protected cluster', () => {
-    assert.equal(operateConfirmation('start', [guest], 'lab', 'protected'), null);
-    const button = operateConfirmation('shutdown', [guest], 'lab', 'guarded');
+    assert.equal(operationConfirmation('start', [guest], 'lab', 'protected'), null);
+    const button = operationConfirmation('shutdown', [guest], 'lab', 'guarded');
     assert.equal(button?.kind, 'modal');
     assert.equal(
       button?.title,
@@ -72,7 +72,7 @@ describe('the checks before an operation', () => {
       button?.kind === 'modal' ? button.detail : '',
       messagePattern(haImpactMessages.keepsOneStopped),
     );
-    const typed = operateConfirmation('shutdown', [guest], 'lab', 'protected');
+    const typed = operationConfirmation('shutdown', [guest], 'lab', 'protected');
     assert.equal(typed?.kind === 'typed' ? typed.expected : null, 'lab');
   });
 });

@@ -11,9 +11,9 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
-const step = (op: string, vmid: number, over: object = {}) => ({
+const step = (op: string, vmid: number, overrides: object = {}) => ({
   ...{ op, vmid, name: `g${vmid}`, kind: 'qemu', status: 'succeeded', node: 'pve1', ended_at: 100 },
-  ...over,
+  ...overrides,
 });
 const move = (vmid: number, node = 'pve1', target_node = 'pve2') =>
   step('migrate', vmid, { node, target_node });

@@ -7,7 +7,7 @@ import { operationLabels } from '../../../../src/domain/text/verbWords.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
-import { offSentences } from '../../../../src/ui/operations/offWords.ts';
+import { disabledReasons } from '../../../../src/ui/operations/offWords.ts';
 import { guestButtons, guestHaButtons, haStackButtons } from '../../../../src/ui/operations/verbButtons.ts';
 import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -36,7 +36,7 @@ const snapshot = (fields: object = {}): ChangesSnapshot => ({
 const all = ['operate_guests', 'operate_nodes', 'manage_ha'];
 
 /** Returns the label of each button, followed by the reason if it is disabled. */
-const reported = (buttons: readonly ActionButton[]) =>
+const describeButtons = (buttons: readonly ActionButton[]) =>
   buttons.map(({ label, off }) => (off == null ? label : `${label}: ${off}`));
 const enabled = (...operations: OperationName[]) => operations.map((operation) => operationButton(operation, []).label);
 const disabled = (reason: string, ...operations: OperationName[]) =>
@@ -47,8 +47,8 @@ const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
   const cluster = { ...buildCluster('prod'), isNodeLost: false };
-  const buttons = (guest: object, over: object = {}, poller = snapshot()) =>
-    reported(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...over }, poller));
+  const buttons = (guest: object, overrides: object = {}, poller = snapshot()) =>
+    describeButtons(guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...overrides }, poller));
   const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeLost: false };
 
   it("are disabled with a reason if they do not apply to the guest's state", () => {
@@ -110,7 +110,7 @@ describe('the buttons of a guest', () => {
       ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, snapshot()),
     ];
     assert.deepEqual(
-      reported(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
+      describeButtons(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
       enabled('set_ha_state', 'remove_from_ha'),
     );
   });
@@ -121,7 +121,7 @@ describe('the buttons of a guest', () => {
     assert.ok(unwritable.slice(0, -1).every((label) => label.endsWith(readOnly)));
     const guest = buildGuest(150, { haManaged: 'notManaged' });
     const ha = (poller: ChangesSnapshot, location = cluster) =>
-      reported(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
+      describeButtons(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
     assert.deepEqual(ha(snapshot()), enabled('add_to_ha'));
     assert.deepEqual(
       ha(snapshot({ permissions: ['view'] })),
@@ -137,7 +137,7 @@ describe('the buttons of a guest', () => {
       { id: 'cluster:demo.prod', record: cluster },
       snapshot({ writes_enabled: false }),
     );
-    assert.deepEqual(reported(stack).slice(-2), [
+    assert.deepEqual(describeButtons(stack).slice(-2), [
       ...disabled(readOnly, 'create_ha_rule'),
       changeTextMessages.turnOnWrites(),
     ]);
@@ -146,13 +146,13 @@ describe('the buttons of a guest', () => {
   it("agree with the tooltip of the guest's row", () => {
     const lockedGuest = buildGuest(150, { lock: 'backup', status: 'stopped', haManaged: 'notManaged' });
     const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [buildGuest(101), lockedGuest] } });
-    const why = (rowId: string, poller: ChangesSnapshot) => {
+    const reasons = (rowId: string, poller: ChangesSnapshot) => {
       model.setPermissions('demo', poller);
-      return offSentences(model, rowId);
+      return disabledReasons(model, rowId);
     };
     const titles = (...operations: OperationName[]) =>
       operations.map((operation) => operationLabels[operation].title).join(', ');
-    assert.deepEqual(why('guest:demo.prod/101', snapshot()), []);
+    assert.deepEqual(reasons('guest:demo.prod/101', snapshot()), []);
     const commands = titles(
       'start',
       'migrate',
@@ -163,14 +163,14 @@ describe('the buttons of a guest', () => {
       'clone',
       'move_disk',
     );
-    assert.deepEqual(why('guest:demo.prod/150', snapshot()), [
+    assert.deepEqual(reasons('guest:demo.prod/150', snapshot()), [
       availabilityMessages.someUnavailable({ commands, reason: locked }),
     ]);
     const noneAvailable = [availabilityMessages.noneAvailable({ reason: readOnly })];
     for (const id of ['guest:demo.prod/101', 'node:demo.prod/pve1', 'cluster:demo.prod'])
-      assert.deepEqual(why(id, snapshot({ writes_enabled: false, permissions: [...all] })), noneAvailable, id);
+      assert.deepEqual(reasons(id, snapshot({ writes_enabled: false, permissions: [...all] })), noneAvailable, id);
     assert.match(
-      why('node:demo.prod/pve1', snapshot())[0] ?? '',
+      reasons('node:demo.prod/pve1', snapshot())[0] ?? '',
       messagePattern(availabilityMessages.someUnavailable, {
         commands: new RegExp(`${titles('reboot_node')}.*`),
         reason: availabilityMessages.missingPermission({ connection: 'Office', permission: 'operate_nodes' }),
